@@ -177,11 +177,20 @@ export class Bucket<T, K extends Key = string> {
    */
   incrementWithResult(key: K, by?: number, options?: Options): Promise<IncrementResult>;
   incrementWithResult(key: K, by: bigint, options?: Options): Promise<IncrementResult<bigint>>;
-  incrementWithResult(key: K, by: number | bigint = 1, options: Options = {}): Promise<IncrementResult<number | bigint>> {
+  incrementWithResult(
+    key: K,
+    by: number | bigint = 1,
+    options: Options = {},
+  ): Promise<IncrementResult<number | bigint>> {
     return this.count(key, by, options, { withExpiry: true });
   }
 
-  private async count(key: K, by: number | bigint, options: Options, wanted: { withExpiry: boolean }): Promise<IncrementResult<number | bigint>> {
+  private async count(
+    key: K,
+    by: number | bigint,
+    options: Options,
+    wanted: { withExpiry: boolean },
+  ): Promise<IncrementResult<number | bigint>> {
     const scope = this.scope(key, checkedOptions(options));
     const result = await this.store.increment(scope, int64('the amount of an increment', by), wanted);
     const { value } = result;

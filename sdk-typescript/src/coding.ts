@@ -32,7 +32,8 @@ export function resolveValue<T>(codec: AnyCodec<T>, key: string, stored: readonl
   if (isMerged(codec)) return guarded(key, () => codec.view(liveEntries(mergeSiblings(codec.kind, stored))));
   if (stored.length === 1) return guarded(key, () => codec.decode(stored[0]!));
   if (!codec.resolve) {
-    const advice = 'give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members';
+    const advice =
+      'give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members';
     throw new QuorateError('CONFLICT', `the key has ${stored.length} concurrent values; ${advice}`, key);
   }
   return guarded(key, () => {

@@ -13,7 +13,11 @@ export const UPDATE: Demand = { call: 'an update', types: ['linearizable', 'sibl
 export const MEMBERS: Demand = { call: 'listing members', types: ['set'] };
 export const LEASE: Demand = { call: 'a lease', types: ['linearizable'] };
 
-const INSTEAD_OF_UPDATE: Partial<Record<BucketType, string>> = { latest: 'put', counter: 'increment', set: 'add and remove' };
+const INSTEAD_OF_UPDATE: Partial<Record<BucketType, string>> = {
+  latest: 'put',
+  counter: 'increment',
+  set: 'add and remove',
+};
 
 export function wrongType({ bucket, key }: Scope, type: BucketType, demand: Demand): QuorateError {
   const { call, types } = demand;

@@ -81,7 +81,11 @@ const WATCH_OPTIONS: Vocabulary = {
   names: ['existing', 'cursor', 'part', 'timeout', 'signal'],
   isMistake: () => true,
 };
-const LEASE_OPTIONS: Vocabulary = { noun: 'option', names: ['wait', 'holder', 'timeout', 'signal'], isMistake: () => true };
+const LEASE_OPTIONS: Vocabulary = {
+  noun: 'option',
+  names: ['wait', 'holder', 'timeout', 'signal'],
+  isMistake: () => true,
+};
 
 /** Returns a checked copy, since the program may change its object while the call waits. */
 export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {

@@ -68,10 +68,20 @@ export class Store implements SharedWriter {
   }
 
   /** Increments commute and carry no context, so they need no lane. */
-  async increment(scope: Scope, amount: bigint, { withExpiry }: { withExpiry: boolean }): Promise<IncrementResult<bigint>> {
+  async increment(
+    scope: Scope,
+    amount: bigint,
+    { withExpiry }: { withExpiry: boolean },
+  ): Promise<IncrementResult<bigint>> {
     const { session } = this;
     const { ensureTtl: ensureExpiry = false } = scope.options;
-    const message = { bucket: scope.bucket, key: scope.keyBytes, amount, ensureExpiry, options: this.mutationOptions(scope) };
+    const message = {
+      bucket: scope.bucket,
+      key: scope.keyBytes,
+      amount,
+      ensureExpiry,
+      options: this.mutationOptions(scope),
+    };
     // Older nodes would ignore the option, and their answer would look as if the number had no expiry.
     const isUnsupported = () => (withExpiry || ensureExpiry) && session.ring.level < EXACT_EXPIRY_LEVEL;
     if (isUnsupported()) await session.discover(scope);

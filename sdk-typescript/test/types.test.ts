@@ -193,7 +193,10 @@ void test('a refusal names the holder', async (context) => {
   const { node, names } = await upgraded(context);
   await names.lease('key', HOUR, { holder: 'web 1' });
   node.plan = ['PRECONDITION_FAILED'];
-  await assert.rejects(names.lease('key', HOUR), (error) => error instanceof LeaseHeldError && error.holder === 'web 1');
+  await assert.rejects(
+    names.lease('key', HOUR),
+    (error) => error instanceof LeaseHeldError && error.holder === 'web 1',
+  );
   await assert.rejects(names.lease('key', HOUR, { holder: 'é'.repeat(129) }), /258 bytes/);
 });
 

@@ -30,7 +30,12 @@ export class Moment {
 
 /** The value of a lease is a random word, followed by a space and the holder's name if there is one. */
 export function holderIn({ siblings }: GetResponse): string | undefined {
-  return siblings[0] && Buffer.from(siblings[0].value ?? EMPTY).toString().replace(/^[^ ]* ?/, '');
+  return (
+    siblings[0] &&
+    Buffer.from(siblings[0].value ?? EMPTY)
+      .toString()
+      .replace(/^[^ ]* ?/, '')
+  );
 }
 
 /** Returns whether the same step may succeed later. */
@@ -186,7 +191,11 @@ export class Claim {
     });
   }
 
-  private async write(options: Options, value: Uint8Array | undefined, context: Uint8Array): Promise<bigint | undefined> {
+  private async write(
+    options: Options,
+    value: Uint8Array | undefined,
+    context: Uint8Array,
+  ): Promise<bigint | undefined> {
     const scope = this.scope({ ...options, ttl: this.ttl + SKEW_MARGIN_MILLIS });
     const written = await this.store.write(scope, { value, context }, { persistent: true });
     this.context = value && written.context;

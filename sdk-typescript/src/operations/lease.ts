@@ -60,7 +60,9 @@ export class HeldLease implements Lease {
 
   async release(): Promise<void> {
     const { claim, held } = this;
-    this.ending.abort(new QuorateError('PRECONDITION_FAILED', `${claim.name} was released; take a new lease`, claim.key));
+    this.ending.abort(
+      new QuorateError('PRECONDITION_FAILED', `${claim.name} was released; take a new lease`, claim.key),
+    );
     if (!(await claim.withdraw()) && held) {
       warn(`${claim.name} was lost before its release: its key was deleted or has another holder`);
     }

@@ -16,7 +16,8 @@ const MAX_ROUNDS = 5;
 /** The pause after a lost compare-and-set is random. Its upper limit starts here and doubles. */
 const FIRST_PAUSE_MILLIS = 2;
 const MAX_PAUSE_MILLIS = 100;
-const OUTRUN = 'other writers changed the key during each try of this update; nothing was written; try again, or allow more time';
+const OUTRUN =
+  'other writers changed the key during each try of this update; nothing was written; try again, or allow more time';
 const CURED_BY_READING_AGAIN = ['TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED'];
 
 type Change<T> = (value: T | undefined) => T | Deletion;

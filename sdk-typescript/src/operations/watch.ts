@@ -75,7 +75,8 @@ class Feed<T> {
     const { session, filters } = this;
     const { existing, cursor, timeout } = this.options;
     const at =
-      this.at ?? (cursor === undefined ? { feed: EMPTY, scanToken: existing ? EMPTY : undefined } : parseCursor(cursor));
+      this.at ??
+      (cursor === undefined ? { feed: EMPTY, scanToken: existing ? EMPTY : undefined } : parseCursor(cursor));
     const scope = { ...this.scope, deadline: session.deadlineAfter(timeout) };
     // The feed's cursor is taken before the scan, so that it covers the changes during the scan.
     if (at.scanToken && at.feed.length > 0) {
@@ -85,7 +86,12 @@ class Feed<T> {
     }
     const { entries, cursor: feed, complete, missingNodes } = await readChanges(session, scope, filters, at.feed);
     this.at = { ...at, feed };
-    return { entries: this.decode(entries), cursor: formatCursor(this.at), complete: complete && !at.scanToken, missingNodes };
+    return {
+      entries: this.decode(entries),
+      cursor: formatCursor(this.at),
+      complete: complete && !at.scanToken,
+      missingNodes,
+    };
   }
 
   private decode(entries: readonly ScanResponse_Entry[]): Versioned<T>[] {

@@ -378,9 +378,7 @@ final class JavaDriver implements SdkDriver {
             case "watch" ->
                 watch(
                         step,
-                        step.fields.has("async")
-                                ? asyncPages(bucket, step.watching())
-                                : bucket.watch(step.watching()));
+                        step.fields.has("async") ? asyncPages(bucket, step.watching()) : bucket.watch(step.watching()));
             case "read" -> read(bucket.get(key, step.reading()));
             case "put" ->
                 step.fields.has("times")
@@ -449,10 +447,14 @@ final class JavaDriver implements SdkDriver {
         Increment increment = bucket.incrementWithResult(step.bytes("key"), amount, options);
         Map<String, @Nullable Object> result = new HashMap<>();
         result.put("value", Long.toString(increment.value()));
-        result.put("expiresIn", increment.expiresIn() == null ? null : increment.expiresIn().toMillis());
+        result.put(
+                "expiresIn",
+                increment.expiresIn() == null ? null : increment.expiresIn().toMillis());
         result.put(
                 "expiresAt",
-                increment.expiresAt() == null ? null : Duration.between(Instant.now(), increment.expiresAt()).toMillis());
+                increment.expiresAt() == null
+                        ? null
+                        : Duration.between(Instant.now(), increment.expiresAt()).toMillis());
         return result;
     }
 

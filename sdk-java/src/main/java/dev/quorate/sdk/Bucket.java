@@ -419,7 +419,8 @@ public final class Bucket<T> {
     }
 
     public long increment(byte[] key, long amount, WriteOptions options) {
-        return waiting.await(incremented(key, amount, options, false, true), options.timeout(), true).value();
+        return waiting.await(incremented(key, amount, options, false, true), options.timeout(), true)
+                .value();
     }
 
     /** As {@link #increment(String, long, WriteOptions)}, and also gives the key's expiry. */
@@ -443,11 +444,13 @@ public final class Bucket<T> {
         return incremented(key, amount, options, true, false);
     }
 
-    private CompletableFuture<Increment> incremented(byte[] key, long amount, WriteOptions options, boolean needsExpiry, boolean wait) {
+    private CompletableFuture<Increment> incremented(
+            byte[] key, long amount, WriteOptions options, boolean needsExpiry, boolean wait) {
         requireNonNull(key, "key");
         requireNonNull(options, "options");
         try {
-            IncrementCall call = new IncrementCall(engine, name(), key.clone(), amount, options, needsExpiry, startNanos(wait));
+            IncrementCall call =
+                    new IncrementCall(engine, name(), key.clone(), amount, options, needsExpiry, startNanos(wait));
             call.demand = shape.demand();
             submit(call, key.length, wait);
             return call.result;

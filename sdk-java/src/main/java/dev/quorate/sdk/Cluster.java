@@ -38,6 +38,9 @@ final class Cluster implements NodeConnection.Watcher {
         void nodeDidNotReturn(List<Call<?>> waiting, Failure failure);
     }
 
+    private static final String AFTER_MISMATCH =
+            "; check the address, or make a new client if the cluster was replaced";
+
     private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
     static final long UPKEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -211,7 +214,7 @@ final class Cluster implements NodeConnection.Watcher {
     public @Nullable String objection(NodeConnection connection, String greetedClusterId) {
         return clusterId == null || clusterId.equals(greetedClusterId)
                 ? null
-                : otherCluster(greetedClusterId, clusterId);
+                : otherCluster(greetedClusterId, clusterId) + AFTER_MISMATCH;
     }
 
     @Override
@@ -220,7 +223,7 @@ final class Cluster implements NodeConnection.Watcher {
     }
 
     static String otherCluster(String answering, String wanted) {
-        return "the node belongs to cluster %s, this client to %s; check the address, or make a new client if the cluster was replaced".formatted(answering, wanted);
+        return "the node belongs to cluster %s, this client to %s".formatted(answering, wanted);
     }
 
     @Override
@@ -331,7 +334,7 @@ final class Cluster implements NodeConnection.Watcher {
     @Nullable
     String install(Ring told) {
         if (clusterId != null && !clusterId.equals(told.clusterId())) {
-            return otherCluster(told.clusterId(), clusterId);
+            return otherCluster(told.clusterId(), clusterId) + AFTER_MISMATCH;
         }
         Ring known = ring;
         Ring newer = told;

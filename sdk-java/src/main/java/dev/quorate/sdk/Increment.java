@@ -11,4 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param expiresIn the life that the number had left by the node's clock, which suits a {@code Retry-After} header. It is never negative, and null if the
  *     number does not expire
  */
-public record Increment(long value, @Nullable Instant expiresAt, @Nullable Duration expiresIn) {}
+public record Increment(
+        long value, @Nullable Instant expiresAt, @Nullable Duration expiresIn) {}

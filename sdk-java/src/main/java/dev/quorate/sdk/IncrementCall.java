@@ -13,7 +13,14 @@ final class IncrementCall extends MutationCall<Increment> {
     private final boolean needsExpiry;
 
     /** @param needsExpiry whether the program gets the expiry, which earlier releases leave out as if there were none */
-    IncrementCall(Engine engine, String bucket, byte[] key, long amount, WriteOptions options, boolean needsExpiry, long startNanos) {
+    IncrementCall(
+            Engine engine,
+            String bucket,
+            byte[] key,
+            long amount,
+            WriteOptions options,
+            boolean needsExpiry,
+            long startNanos) {
         super(engine, bucket, key, options, false, startNanos);
         this.amount = amount;
         this.needsExpiry = needsExpiry;

@@ -37,8 +37,7 @@ final class Options {
     /** Rounded up to whole seconds, and within the bounds that nodes accept. */
     static Duration nearestLifetime(Duration left) {
         long seconds = left.toSeconds() + (left.toNanosPart() > 0 ? 1 : 0);
-        return Duration.ofSeconds(
-                Math.max(1, Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
+        return Duration.ofSeconds(Math.max(1, Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
     }
 
     static Duration cappedLifetime(Duration lifetime) {
@@ -58,7 +57,10 @@ final class Options {
     }
 
     static Timestamp toWire(Instant time) {
-        return Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()).build();
+        return Timestamp.newBuilder()
+                .setSeconds(time.getEpochSecond())
+                .setNanos(time.getNano())
+                .build();
     }
 
     /** Null when everything is the default, which then costs no bytes. */

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param demand the type that the program requires of the bucket; null for any
  */
 record ValueShape<T>(
-        String bucket, Codec<T> codec, @Nullable Resolver<T> resolver, @Nullable TypeDemand demand) {
+        String bucket,
+        Codec<T> codec,
+        @Nullable Resolver<T> resolver,
+        @Nullable TypeDemand demand) {
     ValueShape(String bucket, Codec<T> codec, @Nullable Resolver<T> resolver) {
         this(bucket, codec, resolver, null);
     }

@@ -234,8 +234,13 @@ public final class Versioned<T> {
      */
     public Optional<Instant> expiresAt() {
         if (shape == null) {
-            List<Instant> ends = siblings().stream().map(Sibling::expireTime).filter(Objects::nonNull).toList();
-            return ends.size() < siblings().size() ? Optional.empty() : ends.stream().max(Comparator.naturalOrder());
+            List<Instant> ends = siblings().stream()
+                    .map(Sibling::expireTime)
+                    .filter(Objects::nonNull)
+                    .toList();
+            return ends.size() < siblings().size()
+                    ? Optional.empty()
+                    : ends.stream().max(Comparator.naturalOrder());
         }
         var values = stored.stream().filter(sibling -> sibling.hasValue()).toList();
         return values.stream().allMatch(value -> value.hasExpireTime())

@@ -105,7 +105,10 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
             ScanCall call = new ScanCall(engine, scan, false, nowNanos, deadlineNanos);
             engine.submit(call, scan.getSerializedSize(), mayBlock);
             return call.result.thenApply(page -> new WatchPage<>(
-                    entries(page.getEntriesList()), from.afterScan(page.getNextPageToken()).text(), false, List.of()));
+                    entries(page.getEntriesList()),
+                    from.afterScan(page.getNextPageToken()).text(),
+                    false,
+                    List.of()));
         }
         ChangesRequest.Builder next = filters.toBuilder().setCursor(from.feed());
         if (!from.feed().isEmpty()) {
@@ -122,6 +125,8 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     }
 
     private List<WatchEntry<T>> entries(List<ScanResponse.Entry> sent) {
-        return sent.stream().map(entry -> new WatchEntry<>(entry.getKey(), entry.getSiblingsCount() > 0, () -> reader.apply(entry))).toList();
+        return sent.stream()
+                .map(entry -> new WatchEntry<>(entry.getKey(), entry.getSiblingsCount() > 0, () -> reader.apply(entry)))
+                .toList();
     }
 }

@@ -66,7 +66,8 @@ public record WriteOptions(
                     "ifAbsent and ifCurrent are both set; a write has at most one condition");
         }
         if (keepTtl && expireTime != null) {
-            throw new IllegalArgumentException("keepTtl and expireTime are both set; a write keeps its expiry or sets one");
+            throw new IllegalArgumentException(
+                    "keepTtl and expireTime are both set; a write keeps its expiry or sets one");
         }
     }
 
@@ -84,7 +85,21 @@ public record WriteOptions(
             @Nullable Duration expireAfter,
             boolean ifCurrent,
             boolean keepTtl) {
-        this(consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode, expireAfter, ifCurrent, keepTtl, false, null);
+        this(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent,
+                keepTtl,
+                false,
+                null);
     }
 
     /** Without {@code keepTtl}. */
@@ -209,8 +224,8 @@ public record WriteOptions(
                 copy.expireAfter,
                 copy.ifCurrent,
                 copy.keepTtl,
- copy.ensureTtl,
- copy.expireTime);
+                copy.ensureTtl,
+                copy.expireTime);
     }
 
     /** The components of this record, to be changed by name. */

@@ -86,7 +86,6 @@ class ClusterIdentityTest {
                 assertThat(failure.outcomeUnknown()).isFalse();
                 assertThat(failure)
                         .hasMessageContaining("belongs to cluster second, this client to first")
-.hasMessageContaining("make a new client")
                         .hasMessageContaining(second.nodes.get(0).address());
             });
             assertThat(second.nodes.get(0).received).isEmpty();

@@ -109,8 +109,12 @@ class ExpiryAndConditionsTest {
         bucket.put("k", "v", EXPIRING.withoutExpiry());
         var never = last().getPut().getOptions();
         assertThat(never.hasKeptExpiry()).isTrue();
-        assertThat(never.hasExpireAfter() || never.hasExpireTime() || never.getKeptExpiry().hasExpireTime()).isFalse();
-        assertThat(failureOf(() -> bucket.increment("k", 1, EXPIRING.withoutExpiry())).reason())
+        assertThat(never.hasExpireAfter()
+                        || never.hasExpireTime()
+                        || never.getKeptExpiry().hasExpireTime())
+                .isFalse();
+        assertThat(failureOf(() -> bucket.increment("k", 1, EXPIRING.withoutExpiry()))
+                        .reason())
                 .isEqualTo(Reason.REQUEST_INVALID);
         assertThatThrownBy(() -> EXPIRING.withoutExpiry().withKeepTtl(true)).hasMessageContaining("both set");
     }
@@ -120,7 +124,8 @@ class ExpiryAndConditionsTest {
         ValueShape<String> shape = new ValueShape<>("default", Codec.utf8(), null);
         GetResponse.Builder answer = GetResponse.newBuilder();
         var type = dev.quorate.sdk.routing.BucketType.LINEARIZABLE;
-        assertThat(Versioned.read(shape, ByteString.EMPTY, answer.build(), type).readTime()).isEmpty();
+        assertThat(Versioned.read(shape, ByteString.EMPTY, answer.build(), type).readTime())
+                .isEmpty();
 
         answer.getTimeBuilder().setSeconds(7).setNanos(5_000_000);
 

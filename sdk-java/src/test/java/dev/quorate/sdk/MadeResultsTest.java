@@ -20,7 +20,8 @@ class MadeResultsTest {
                 true);
 
         assertThat(page.entries())
-                .map(entry -> entry.key() + " " + entry.isPresent() + " " + entry.versioned().orElse("gone"))
+                .map(entry -> entry.key() + " " + entry.isPresent() + " "
+                        + entry.versioned().orElse("gone"))
                 .containsExactly("alice true book", "bob false gone");
         assertThat(page.cursor()).isEqualTo("1");
     }
@@ -40,7 +41,9 @@ class MadeResultsTest {
 
     @Test
     void anErrorIsRetryableIfItsReasonIs() {
-        assertThat(QuorateException.of(Reason.DEADLINE, "late", true).retryable()).isTrue();
-        assertThat(QuorateException.of(Reason.STORAGE_FULL, "full", false).retryable()).isFalse();
+        assertThat(QuorateException.of(Reason.DEADLINE, "late", true).retryable())
+                .isTrue();
+        assertThat(QuorateException.of(Reason.STORAGE_FULL, "full", false).retryable())
+                .isFalse();
     }
 }
