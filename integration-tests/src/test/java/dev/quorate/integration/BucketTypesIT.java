@@ -46,6 +46,8 @@ final class BucketTypesIT {
         cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED));
         TYPES.forEach(type -> create(type, type));
         create("contested", "linearizable");
+        // A bucket that is created after a restore or a copy begins above their versions.
+        create("made-by-hand", "linearizable");
         while (clients.size() < 8) {
             clients.add(builder().build());
         }
@@ -156,7 +158,6 @@ final class BucketTypesIT {
         assertThat(bucket("restored-linearizable").get("saved").version()).isGreaterThan(laterVersion);
         assertThat(Path.of(backup, "backup.json")).content().contains("quorate.backup.v2");
 
-        create("made-by-hand", "linearizable");
         assertRefused(
                 cluster.kvctl("backup", "restore", backup, "--bucket", "linearizable", "--as", "made-by-hand"),
                 "fencing numbers could go back");

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param buckets ascending by id
  * @param dropped ascending; these ids are never used again
+ * @param droppedFirstVersion the highest first version of a dropped bucket; 0 if there was none. It is kept from level 8 on
  */
-public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
+public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped, long droppedFirstVersion) {
     /** Of a ring that has not taken over the buckets of the configuration yet. */
     public static final BucketCatalog NONE = new BucketCatalog(List.of(), List.of());
 
@@ -35,14 +36,25 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
                 "two buckets have the same id or name");
     }
 
+    public BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
+        this(buckets, dropped, 0);
+    }
+
+    /** Other buckets, and the same memory of the dropped ones. */
+    public BucketCatalog withBuckets(List<Bucket> others) {
+        return new BucketCatalog(others, dropped, droppedFirstVersion);
+    }
+
+    public BucketCatalog withDroppedFirstVersion(long first) {
+        return new BucketCatalog(buckets, dropped, first);
+    }
+
     /** This catalog, or one of the configured buckets if the ring has none. */
     public BucketCatalog or(List<Bucket> configured) {
         return buckets.isEmpty()
-                ? new BucketCatalog(
-                        configured.stream()
-                                .map(bucket -> bucket.withDictionary(Bytes.EMPTY))
-                                .toList(),
-                        dropped)
+                ? withBuckets(configured.stream()
+                        .map(bucket -> bucket.withDictionary(Bytes.EMPTY))
+                        .toList())
                 : this;
     }
 
@@ -71,14 +83,14 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
 
     /** Adds the bucket, or replaces the one with its id. */
     public BucketCatalog with(Bucket bucket) {
-        return new BucketCatalog(
-                Stream.concat(except(bucket.id()), Stream.of(bucket)).toList(), dropped);
+        return withBuckets(Stream.concat(except(bucket.id()), Stream.of(bucket)).toList());
     }
 
     public BucketCatalog without(int id) {
         return new BucketCatalog(
                 except(id).toList(),
-                Stream.concat(dropped.stream(), Stream.of(id)).toList());
+                Stream.concat(dropped.stream(), Stream.of(id)).toList(),
+                droppedFirstVersion);
     }
 
     private Stream<Bucket> except(int id) {

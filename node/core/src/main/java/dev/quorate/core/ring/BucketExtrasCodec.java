@@ -38,6 +38,6 @@ final class BucketExtrasCodec {
             }
             byId.put(id, bucket.withLocal(local).withDictionary(dictionary));
         }
-        return new BucketCatalog(List.copyOf(byId.values()), catalog.dropped());
+        return catalog.withBuckets(List.copyOf(byId.values()));
     }
 }

@@ -44,6 +44,6 @@ final class ChangeFeedCodec {
                     in.intBetween(0, Integer.MAX_VALUE, "horizon"));
             byId.put(id, bucket.withFeed(feed));
         }
-        return new BucketCatalog(List.copyOf(byId.values()), catalog.dropped());
+        return catalog.withBuckets(List.copyOf(byId.values()));
     }
 }

@@ -46,7 +46,9 @@ public enum Feature {
     /** Buckets can have a change feed. */
     CHANGES(7),
     /** Linearizable values expire to the millisecond, a write can name the time of its expiry, and an increment can give a number one. */
-    EXACT_EXPIRY(8);
+    EXACT_EXPIRY(8),
+    /** The ring remembers where the versions of dropped linearizable buckets began. */
+    DROPPED_VERSIONS(8);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;

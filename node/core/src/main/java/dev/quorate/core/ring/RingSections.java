@@ -28,6 +28,7 @@ final class RingSections {
     private static final int BUCKET_EXTRAS = 9;
     private static final int USER_SOURCE = 10;
     private static final int CHANGE_FEEDS = 11;
+    private static final int DROPPED_FIRST_VERSION = 12;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -87,6 +88,12 @@ final class RingSections {
             out.varint(CHANGE_FEEDS);
             out.sized(feeds);
         }
+        if (otherBuckets && state.buckets().droppedFirstVersion() != 0) {
+            ByteWriter first = new ByteWriter(Long.BYTES + 1);
+            first.varint(state.buckets().droppedFirstVersion());
+            out.varint(DROPPED_FIRST_VERSION);
+            out.sized(first.bytes());
+        }
     }
 
     /** Reads to the end of the input. */
@@ -94,7 +101,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, CHANGE_FEEDS, "section");
+            tag = in.intBetween(tag + 1, DROPPED_FIRST_VERSION, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -109,6 +116,9 @@ final class RingSections {
                 case BUCKET_EXTRAS -> edit.buckets(BucketExtrasCodec.decode(section, edit.buckets));
                 case USER_SOURCE -> edit.users(edit.users.withSource(UserSource.decode(section)));
                 case CHANGE_FEEDS -> edit.buckets(ChangeFeedCodec.decode(section, edit.buckets));
+                case DROPPED_FIRST_VERSION ->
+                    edit.buckets(edit.buckets.withDroppedFirstVersion(
+                            section.between(1, Bucket.MAX_FIRST_VERSION, "first version of a dropped bucket")));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();
@@ -241,7 +251,7 @@ final class RingSections {
                             ? bucket.withType(type, 0).withShareGroup(number(in))
                             : bucket.withType(type, in.varint()));
         }
-        return new BucketCatalog(List.copyOf(byId.values()), catalog.dropped());
+        return catalog.withBuckets(List.copyOf(byId.values()));
     }
 
     private static int idAfter(int former, ByteReader in) {

@@ -51,7 +51,9 @@ final class BucketChanges {
             }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
+                // The bucket may have got a higher first version than was asked for.
                 Bucket settings = present.withFeed(ChangeFeed.of(present.feed().retentionSeconds()))
+                        .withType(present.type(), Math.min(present.firstVersion(), asked.firstVersion()))
                         .withShareGroup(asked.shareGroup());
                 return settings.equals(keepsId ? asked : asked.withId(present.id()))
                         ? Step.Done.INSTANCE
@@ -81,8 +83,16 @@ final class BucketChanges {
                         + " are in use, and this one has " + asked.dictionary().length()
                         + ". Use a smaller one, or none");
             }
-            Bucket created =
-                    asked.withFeed(ChangeFeed.OFF.withRetention(asked.feed().retentionSeconds(), ring.version(), 0));
+            long first = VersionRanges.hasVersions(asked)
+                    ? Math.max(asked.firstVersion(), VersionRanges.nextFirstVersion(catalog))
+                    : 0;
+            if (first > Bucket.MAX_FIRST_VERSION) {
+                return refused("its versions would have to begin at " + first + " to be above those of the cluster's"
+                        + " earlier buckets, and the limit is " + Bucket.MAX_FIRST_VERSION
+                        + "; use a linearizable bucket that exists, or another cluster");
+            }
+            Bucket created = asked.withType(asked.type(), first)
+                    .withFeed(ChangeFeed.OFF.withRetention(asked.feed().retentionSeconds(), ring.version(), 0));
             return to(ring, catalog, catalog.with(keepsId ? created : created.withId(freeId.applyAsInt(catalog))));
         });
     }
@@ -122,7 +132,14 @@ final class BucketChanges {
                 return Step.Done.INSTANCE;
             }
             Bucket present = catalog.named(name);
-            return present == null || present.id() != id ? unknown(name) : to(ring, catalog, catalog.without(id));
+            if (present == null || present.id() != id) {
+                return unknown(name);
+            }
+            BucketCatalog after = catalog.without(id);
+            return to(
+                    ring,
+                    catalog,
+                    ring.allows(Feature.DROPPED_VERSIONS) ? VersionRanges.remembering(after, present) : after);
         });
     }
 

@@ -29,13 +29,11 @@ final class FeedRestarts {
 
     /** The catalog for the ring that follows {@code ring}. */
     static BucketCatalog restarted(BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
-        return new BucketCatalog(
-                catalog.buckets().stream()
-                        .map(bucket -> bucket.feed().isOn() && hasLostKeys.test(bucket)
-                                ? bucket.withFeed(bucket.feed().restartedAfter(ring))
-                                : bucket)
-                        .toList(),
-                catalog.dropped());
+        return catalog.withBuckets(catalog.buckets().stream()
+                .map(bucket -> bucket.feed().isOn() && hasLostKeys.test(bucket)
+                        ? bucket.withFeed(bucket.feed().restartedAfter(ring))
+                        : bucket)
+                .toList());
     }
 
     /** Call when the stored ring is loaded. A founder that goes from the ring of its file straight to one with feeds has lost its disk. */

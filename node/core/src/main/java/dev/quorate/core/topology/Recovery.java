@@ -168,7 +168,11 @@ final class Recovery {
         boolean begun = agreed.version().generation() == ballot.generation();
         RingState value = begun
                 ? agreed
-                : agreed.edit().newGeneration().voters(voters, List.of()).build();
+                : agreed.edit()
+                        .newGeneration()
+                        .buckets(VersionRanges.raised(agreed.buckets()))
+                        .voters(voters, List.of())
+                        .build();
         asked = true;
         SortedSet<NodeId> accepted = new TreeSet<>();
         askAll(

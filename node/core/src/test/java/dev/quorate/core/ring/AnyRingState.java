@@ -93,6 +93,8 @@ final class AnyRingState {
         edit.buckets(
                 catalog.buckets().size() > 1 && random.nextBoolean()
                         ? catalog.without(catalog.buckets().get(0).id())
+                                .withDroppedFirstVersion(
+                                        catalog.buckets().get(0).firstVersion())
                         : catalog.with(
                                 random.nextBoolean()
                                         ? typedBucket(id)

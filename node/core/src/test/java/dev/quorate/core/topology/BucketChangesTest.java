@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
@@ -19,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BucketChangesTest {
+    private static final long STEP = VersionRanges.STEP;
     private static final Bucket CARTS = new Bucket("carts", 7, 3, 2, 2, Bucket.BlindWrites.SIBLING);
 
     private final BucketChanges changes = new BucketChanges(PlanWorld.BUCKETS, () -> 1000);
@@ -77,6 +81,79 @@ class BucketChangesTest {
         assertThat(refusal(changes.create(CARTS, true))).contains("id 7", "dropped");
         commit(changes.create(CARTS, false));
         assertThat(ring.buckets().named("carts").id()).isEqualTo(1000);
+    }
+
+    @Test
+    void aLinearizableBucketBeginsAboveAllEarlierOnesAlsoIfTheyAreDropped() {
+        assertThat(created("locks", 0)).isZero();
+        assertThat(created("beside", 0)).isEqualTo(STEP);
+        drop("beside");
+        assertThat(created("beside", 0)).isEqualTo(2 * STEP);
+
+        assertThat(created("saturday", 90 * STEP)).isEqualTo(90 * STEP);
+        drop("saturday");
+        drop("locks");
+        commit(changes.update("beside", bucket -> bucket.withFeed(ChangeFeed.of(3600))));
+        assertThat(created("friday", 80 * STEP)).isEqualTo(91 * STEP);
+        assertThat(changes.create(linearizable("friday", 80 * STEP), false).on(ring))
+                .as("the same request again")
+                .isEqualTo(Step.Done.INSTANCE);
+        assertThat(refusal(changes.create(linearizable("friday", 92 * STEP), false)))
+                .contains("other settings");
+    }
+
+    @Test
+    void belowLevelEightTheRingStoresNothingNewAndABucketStillBeginsAboveADroppedOne() {
+        ring = first.edit().level(7).build();
+        for (int life = 0; life < 3; life++) {
+            assertThat(created("locks", 0)).isEqualTo(life * STEP);
+            drop("locks");
+        }
+        assertThat(ring.buckets().droppedFirstVersion()).isZero();
+    }
+
+    @Test
+    void aBucketIsRefusedIfNoHigherVersionsAreLeft() {
+        created("last", Bucket.MAX_FIRST_VERSION);
+        drop("last");
+
+        assertThat(refusal(changes.create(linearizable("next", 0), false))).contains("would have to begin at");
+        commit(changes.create(CARTS, false));
+    }
+
+    @Test
+    void aNewGenerationRaisesTheVersionsOfLinearizableBuckets() {
+        created("locks", 5);
+
+        BucketCatalog raised = VersionRanges.raised(ring.buckets());
+
+        assertThat(raised)
+                .isEqualTo(ring.buckets().with(linearizable("locks", 5 + STEP).withId(1000)));
+    }
+
+    private static Bucket linearizable(String name, long firstVersion) {
+        return new Bucket(
+                        name,
+                        1,
+                        3,
+                        2,
+                        2,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
+                .withType(BucketType.LINEARIZABLE, firstVersion);
+    }
+
+    /** Returns the first version that the bucket has got. */
+    private long created(String name, long askedFirstVersion) {
+        commit(changes.create(linearizable(name, askedFirstVersion), false));
+        return ring.buckets().named(name).firstVersion();
+    }
+
+    private void drop(String name) {
+        commit(changes.drop(name, ring.buckets().named(name).id()));
     }
 
     @Test

@@ -1,0 +1,49 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketType;
+import java.util.List;
+
+/**
+ * Chooses where the versions of linearizable buckets begin, so that fencing numbers never go back within a cluster (consensus.md P14). All buckets rise
+ * alike with the ring's epoch. So a bucket that begins one step above another one stays above all that the other one has given out until then.
+ */
+final class VersionRanges {
+    /** More than a key uses up in years of writes. All the buckets that a cluster can ever create take less than half of the 63 bits. */
+    static final long STEP = 1L << 48;
+
+    private VersionRanges() {}
+
+    /**
+     * The lowest first version of a new bucket, which may exceed {@link Bucket#MAX_FIRST_VERSION}. Counting a step for each dropped bucket covers
+     * those that were dropped below level 8, unless a restore had placed them higher.
+     */
+    static long nextFirstVersion(BucketCatalog catalog) {
+        List<Bucket> present =
+                catalog.buckets().stream().filter(VersionRanges::hasVersions).toList();
+        long highest =
+                present.stream().mapToLong(Bucket::firstVersion).reduce(catalog.droppedFirstVersion(), Math::max);
+        long counted = STEP * (present.size() + catalog.dropped().size());
+        return counted == 0 ? 0 : Math.max(counted, highest + STEP);
+    }
+
+    /** The catalog that remembers where the versions of a bucket began, which is being dropped. */
+    static BucketCatalog remembering(BucketCatalog catalog, Bucket dropped) {
+        return catalog.withDroppedFirstVersion(Math.max(catalog.droppedFirstVersion(), dropped.firstVersion()));
+    }
+
+    /** For a new generation of the ring, whose epochs may repeat those under which the lost nodes gave out versions. */
+    static BucketCatalog raised(BucketCatalog catalog) {
+        return catalog.withBuckets(catalog.buckets().stream()
+                .map(bucket -> hasVersions(bucket)
+                        ? bucket.withType(
+                                bucket.type(), Math.min(bucket.firstVersion() + STEP, Bucket.MAX_FIRST_VERSION))
+                        : bucket)
+                .toList());
+    }
+
+    static boolean hasVersions(Bucket bucket) {
+        return bucket.type() == BucketType.LINEARIZABLE;
+    }
+}
