@@ -101,6 +101,15 @@ final class RollingUpgradeIT {
             }
             replace(trial, cluster.node(1), previous);
             assertEachKeyCountsTo(3, numbers);
+            // The previous release could not read the record if its expiry had milliseconds.
+            for (int key = 0; key < 30; key++) {
+                numbers.put("expiring" + key, new byte[1], EXPIRING);
+                assertThat(numbers.get("expiring" + key)
+                                .expiresAt()
+                                .orElseThrow()
+                                .getNano())
+                        .isZero();
+            }
             trial.endLoad();
             trial.awaitEqual(Duration.ofSeconds(90));
             trial.judge();

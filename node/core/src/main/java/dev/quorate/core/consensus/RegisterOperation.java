@@ -4,8 +4,8 @@ import dev.quorate.core.operation.WriteCommand;
 
 /** What a client asks of a linearizable key. */
 public sealed interface RegisterOperation {
-    /** @param touchSeconds 0 for a plain read */
-    record ReadValue(int touchSeconds) implements RegisterOperation {}
+    /** @param touchMillis 0 for a plain read */
+    record ReadValue(long touchMillis) implements RegisterOperation {}
 
     /**
      * A put, delete or increment.

@@ -57,6 +57,8 @@ public final class Registers {
     // Has a key only while a batch of it is under way.
     private final Map<KeyHash, KeyQueue> queues = new LinkedHashMap<>();
 
+    private long membersSince;
+
     /** The batch of a key, and the requests that wait for the next one. */
     private static final class KeyQueue {
         final Key key;
@@ -87,7 +89,17 @@ public final class Registers {
         this.transitions = new Transitions(local, compression);
         this.terms = new Terms(node.metrics());
         local.erasures().onRaise(terms::endWithin);
+        node.ring().onChange((before, now) -> {
+            if (!before.nodes().equals(now.nodes())) {
+                membersSince = now.version().packed();
+            }
+        });
         this.metrics = new ConsensusMetrics(node.metrics());
+    }
+
+    /** The packed version of the latest ring with which this node learned of other members or disks; 0 if it has known no others. */
+    long membersSince() {
+        return membersSince;
     }
 
     /** Answers the round of another coordinator. */
@@ -201,7 +213,7 @@ public final class Registers {
             metrics.requests.add(result == null ? 0 : 1);
             done.accept(result);
         });
-        confirm(key, hash, timeout, confirmed -> first.complete(answerOf(read, key, confirmed)));
+        confirm(key, hash, timeout, confirmed -> first.complete(answerOf(read, confirmed)));
     }
 
     /** Asks whether a majority has voted for this node's state (consensus.md P6). {@code done} receives null if not. */
@@ -219,22 +231,28 @@ public final class Registers {
             long accepted = held == null ? 0 : Ballots.of(held.object()).accepted();
             PeerRequest.Vote question = new PeerRequest.Vote(
                     key, null, local.ownership().rowEpoch(hash), asOf, PeerRequest.Vote.BALLOTS_ONLY, false);
-            Consumer<Round> ended = round ->
-                    done.accept(round.isWon() ? Result.of(new Chosen(round.latestState(), round.report())) : null);
+            Consumer<Round> ended = round -> done.accept(
+                    round.isWon()
+                            ? Result.of(new Chosen(
+                                    round.latestState(),
+                                    round.report(),
+                                    local.lifetimes().nowMillis()))
+                            : null);
             new Round(this, Round.RoundKind.READ, accepted, question, hash, patience, ended).start(held);
         });
     }
 
     /** The answer to a read after {@link #confirm}; null if it needs an accept. */
     @Nullable
-    Result<Chosen> answerOf(RegisterOperation.ReadValue read, Key key, @Nullable Result<Chosen> confirmed) {
+    Result<Chosen> answerOf(RegisterOperation.ReadValue read, @Nullable Result<Chosen> confirmed) {
         if (!(confirmed instanceof Result.Answered<Chosen> chosen)) {
             return confirmed;
         }
-        RegisterState state = transitions.unchangedBy(read, key, chosen.answer().state());
+        long timeMillis = chosen.answer().timeMillis();
+        RegisterState state = transitions.unchangedBy(read, chosen.answer().state(), timeMillis);
         return state == null
                 ? null
-                : Result.of(new Chosen(state, chosen.answer().report()));
+                : Result.of(new Chosen(state, chosen.answer().report(), timeMillis));
     }
 
     /** Why this node cannot begin a prepare or an accept now; null if it can. */

@@ -38,7 +38,7 @@ final class RequestBatch {
     private static final long ASKING_INTERVAL_NANOS = 50_000_000;
 
     /** The answer that a request gets if its proposal is chosen. */
-    private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result) {}
+    private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result, long timeMillis) {}
 
     /** A changed state that was sent to the owners. */
     private record SentChange(long ballot, List<PlannedAnswer> answers) {}
@@ -140,7 +140,7 @@ final class RequestBatch {
         registers.confirm(key, hash, patience, confirmed -> {
             for (QueuedRequest request : requests) {
                 Result<Chosen> result =
-                        registers.answerOf((RegisterOperation.ReadValue) request.operation(), key, confirmed);
+                        registers.answerOf((RegisterOperation.ReadValue) request.operation(), confirmed);
                 if (result != null) {
                     request.answer(result);
                 }
@@ -162,12 +162,18 @@ final class RequestBatch {
             Ballots own = Ballots.of(object);
             long last = registers.terms.take(hash);
             boolean hasNumbers = last != 0 && last % Ballots.TERM_LENGTH + requests.size() < Ballots.TERM_LENGTH;
-            if (hasNumbers && rules.keepsTerm(own, last)) {
+            if (hasNumbers && rules.keepsTerm(own, last) && beganWithPresentMembers(last)) {
                 propose(held, RegisterState.of(object), last);
             } else {
                 prepare(held, own);
             }
         });
+    }
+
+    /** A member that has gone, or has lost its disk, may have given out higher versions than an older term has (consensus.md P14). */
+    private boolean beganWithPresentMembers(long ballot) {
+        Bucket bucket = local.keyspace().bucketOf(key);
+        return bucket != null && ballot > rules.termsAbove(bucket, registers.membersSince());
     }
 
     /** Runs the next step if a request is left, and this node can coordinate it. */
@@ -213,7 +219,7 @@ final class RequestBatch {
 
     private void prepare(@Nullable StoredRecord held, Ballots own) {
         Bucket bucket = Objects.requireNonNull(local.keyspace().bucketOf(key));
-        long base = rules.termsAbove(bucket, node.ring().state().floor());
+        long base = rules.termsAbove(bucket, node.asOf());
         long below = Ballots.termOf(Math.max(Math.max(own.highest(), highestHeard), base));
         if (below == Ballots.termOf(Long.MAX_VALUE)) {
             failAll(Failure.of(Failure.Kind.REQUEST_INVALID)
@@ -269,10 +275,11 @@ final class RequestBatch {
             if (request.isAnswered()) {
                 continue;
             }
-            state = registers.transitions.afterExpiry(state);
+            long nowMillis = local.lifetimes().nowMillis();
+            state = registers.transitions.afterExpiry(state, nowMillis);
             Result<RegisterState> result =
-                    registers.transitions.apply(request.operation(), key, state, last + answers.size() + 1);
-            answers.add(new PlannedAnswer(request, result));
+                    registers.transitions.apply(request.operation(), state, last + answers.size() + 1, nowMillis);
+            answers.add(new PlannedAnswer(request, result, nowMillis));
             if (result instanceof Result.Answered<RegisterState> applied && applied.answer() != state) {
                 request.changedState();
                 state = applied.answer();
@@ -300,8 +307,8 @@ final class RequestBatch {
 
     private static void give(List<PlannedAnswer> answers, Report report) {
         for (PlannedAnswer planned : answers) {
-            planned.request.answer(
-                    planned.result.match(state -> Result.of(new Chosen(state, report)), Result::<Chosen>failed));
+            planned.request.answer(planned.result.match(
+                    state -> Result.of(new Chosen(state, report, planned.timeMillis)), Result::<Chosen>failed));
         }
     }
 

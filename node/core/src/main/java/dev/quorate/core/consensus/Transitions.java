@@ -2,7 +2,6 @@ package dev.quorate.core.consensus;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Decimal;
-import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
@@ -10,10 +9,11 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
-import dev.quorate.core.version.VersionedObject;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,41 +29,37 @@ final class Transitions {
         this.compression = compression;
     }
 
-    /** The state itself, unless its value has expired by this node's clock. */
-    RegisterState afterExpiry(RegisterState state) {
-        boolean expired = state.isPresent()
-                && state.expirySeconds() != Sibling.NO_EXPIRY
-                && state.expirySeconds() <= local.nowSeconds();
-        return expired ? state.expired() : state;
+    /** The state itself, unless its value has expired by then. */
+    RegisterState afterExpiry(RegisterState state, long nowMillis) {
+        return state.expires() && state.expiryMillis() <= nowMillis ? state.expired() : state;
     }
 
     /** What a read answers if the state is chosen; null if the read has to change it, by an expiry or a touch (consensus.md P10). */
     @Nullable
-    RegisterState unchangedBy(RegisterOperation.ReadValue read, Key key, RegisterState state) {
-        RegisterState current = afterExpiry(state);
+    RegisterState unchangedBy(RegisterOperation.ReadValue read, RegisterState state, long nowMillis) {
+        RegisterState current = afterExpiry(state, nowMillis);
         boolean expires = current != state && local.rules().consensus().writesExpiry();
-        return expires || touched(key, current, read.touchSeconds()) != current ? null : current;
+        return expires || touched(current, read.touchMillis(), nowMillis) != current ? null : current;
     }
 
     /** The state after the operation, which is the same instance if nothing changes; or why the operation is refused. */
-    Result<RegisterState> apply(RegisterOperation operation, Key key, RegisterState state, long version) {
+    Result<RegisterState> apply(RegisterOperation operation, RegisterState state, long version, long nowMillis) {
         return operation instanceof RegisterOperation.ReadValue read
-                ? Result.of(touched(key, state, read.touchSeconds()))
-                : write((RegisterOperation.WriteValue) operation, state, version);
+                ? Result.of(touched(state, read.touchMillis(), nowMillis))
+                : write((RegisterOperation.WriteValue) operation, state, version, nowMillis);
     }
 
-    private RegisterState touched(Key key, RegisterState state, int seconds) {
-        if (seconds == 0) {
+    /** A gain of less than a tenth is skipped, so that a session that is read all the time is seldom written. */
+    private RegisterState touched(RegisterState state, long lifeMillis, long nowMillis) {
+        if (lifeMillis == 0 || !state.expires()) {
             return state;
         }
-        Bucket bucket = local.keyspace().bucketOf(key);
-        VersionedObject shown = state.shown();
-        VersionedObject extended =
-                bucket == null || shown == null ? null : local.lifetimes().touched(bucket, shown, seconds);
-        return extended == null ? state : state.withExpiry(extended.endSeconds());
+        long wanted = expiryAfter(lifeMillis, nowMillis);
+        return 10 * (wanted - state.expiryMillis()) >= lifeMillis ? state.withExpiry(wanted) : state;
     }
 
-    private Result<RegisterState> write(RegisterOperation.WriteValue write, RegisterState state, long version) {
+    private Result<RegisterState> write(
+            RegisterOperation.WriteValue write, RegisterState state, long version, long nowMillis) {
         WriteCommand command = write.command();
         long expected = expectedVersion(command);
         // A version never returns, so this proves that no earlier attempt was applied. An absence can return.
@@ -83,13 +79,14 @@ final class Transitions {
                     .with("condition", command.ifAbsent() ? "if_absent" : "if_current")
                     .with("version", state.presentVersion()));
         }
+        long expiry = expiryOf(command, nowMillis);
         if (command.mutation() instanceof Mutation.Increment increment) {
-            return increment(write, state, increment.amount(), version);
+            boolean keepsExpiry = state.expires() || state.isPresent() && !increment.ensuresExpiry();
+            return increment(write, state, increment.amount(), keepsExpiry ? state.expiryMillis() : expiry, version);
         }
-        int expiry = expiryOf(command);
-        if (namesPresentValue && command.expirySeconds() != 0 && state.expirySeconds() != Sibling.NO_EXPIRY) {
+        if (namesPresentValue && command.expirySeconds() != 0 && !command.shortens() && state.expires()) {
             // A touch keeps the version, so it may have come after the read whose expiry this write keeps.
-            expiry = Math.max(expiry, state.expirySeconds());
+            expiry = Math.max(expiry, state.expiryMillis());
         }
         return written(write, state, command.value(), expiry, version);
     }
@@ -104,9 +101,9 @@ final class Transitions {
     }
 
     private Result<RegisterState> increment(
-            RegisterOperation.WriteValue write, RegisterState state, long amount, long version) {
+            RegisterOperation.WriteValue write, RegisterState state, long amount, long expiryMillis, long version) {
         if (!state.isPresent()) {
-            return written(write, state, Decimal.text(amount), expiryOf(write.command()), version);
+            return written(write, state, Decimal.text(amount), expiryMillis, version);
         }
         Bytes plain = state.kind() == Sibling.Content.COMPRESSED
                 ? compression.decompress(write.command().key().bucketId(), state.value())
@@ -125,24 +122,38 @@ final class Transitions {
                     "amount",
                     "adding " + amount + " to " + number.getAsLong() + " overflows 64 bits. Nothing was written");
         }
-        return written(write, state, Decimal.text(sum), state.expirySeconds(), version);
+        return written(write, state, Decimal.text(sum), expiryMillis, version);
     }
 
-    private int expiryOf(WriteCommand command) {
-        if (command.isDelete()) {
-            return RegisterState.DELETED;
+    private long expiryOf(WriteCommand command, long nowMillis) {
+        if (command.expirySeconds() != 0) {
+            long fixed = ExpiryTimes.millisOf(command.expirySeconds(), command.earlyMillis());
+            return Math.min(storable(fixed), expiryAfter(1000L * Bucket.MAX_LIFE_SECONDS, nowMillis));
         }
-        int expiry = local.lifetimes().expiryOf(command);
-        return expiry == 0 ? Sibling.NO_EXPIRY : Math.max(expiry, RegisterState.DELETED + 1);
+        return command.expireAfterSeconds() == 0
+                ? ExpiryTimes.NEVER
+                : expiryAfter(1000L * command.expireAfterSeconds() - command.earlyMillis(), nowMillis);
+    }
+
+    /** The clock drops the part of the millisecond that has passed, so the life counts from the next one, and no value expires early. */
+    private long expiryAfter(long lifeMillis, long nowMillis) {
+        return storable(nowMillis + 1 + lifeMillis);
+    }
+
+    /** Rounded up to a whole second while an owner may run a release that cannot read milliseconds. */
+    private long storable(long expiryMillis) {
+        boolean exact = local.rules().allows(local.node().ring().state(), Feature.EXACT_EXPIRY);
+        return ExpiryTimes.millisOf(
+                ExpiryTimes.secondsOf(expiryMillis), exact ? ExpiryTimes.earlyMillisOf(expiryMillis) : 0);
     }
 
     private Result<RegisterState> written(
-            RegisterOperation.WriteValue write, RegisterState before, Bytes value, int expirySeconds, long version) {
+            RegisterOperation.WriteValue write, RegisterState before, Bytes value, long expiryMillis, long version) {
         local.hybridClock().observe(before.hybridTime());
         return Result.of(new RegisterState(
                 write.command().kind(),
                 value,
-                expirySeconds,
+                expiryMillis,
                 local.hybridClock().next(),
                 version,
                 write.writer(),

@@ -28,13 +28,21 @@ final class AnsweredWrites {
     private static final int USUAL_DETAIL_BYTES = PAGE_ENTRIES * 32;
 
     /** One answered write. {@code RequestLedger} defines {@code content} and {@code sinceNanos}. */
-    record AnsweredWrite(Dot dot, CausalContext effective, long content, Report report, long sinceNanos, long number) {}
+    record AnsweredWrite(
+            Dot dot,
+            CausalContext effective,
+            long content,
+            Report report,
+            long sinceNanos,
+            long number,
+            long expiryMillis) {}
 
     private static final class Block {
         private final long[] high = new long[PAGE_ENTRIES];
         private final long[] low = new long[PAGE_ENTRIES];
         private final long[] content = new long[PAGE_ENTRIES];
         private final long[] numbers = new long[PAGE_ENTRIES];
+        private final long[] expiryMillis = new long[PAGE_ENTRIES];
         private final long[] sinceNanos = new long[PAGE_ENTRIES];
         private final @Nullable Actor[] actors = new Actor[PAGE_ENTRIES];
         private final long[] sequences = new long[PAGE_ENTRIES];
@@ -105,6 +113,7 @@ final class AnsweredWrites {
         page.low[entry] = id.low();
         page.content[entry] = write.content();
         page.numbers[entry] = write.number();
+        page.expiryMillis[entry] = write.expiryMillis();
         page.sinceNanos[entry] = write.sinceNanos();
         page.newestNanos = Math.max(page.newestNanos, write.sinceNanos());
         page.actors[entry] = write.dot().actor();
@@ -193,7 +202,8 @@ final class AnsweredWrites {
                 page.content[entry],
                 report,
                 page.sinceNanos[entry],
-                page.numbers[entry]);
+                page.numbers[entry],
+                page.expiryMillis[entry]);
     }
 
     void remove(KeyHash id) {

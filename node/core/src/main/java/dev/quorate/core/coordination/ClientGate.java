@@ -33,7 +33,6 @@ import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -68,6 +67,7 @@ final class ClientGate {
     private final ContextToken tokens;
     private final VersionRules versions;
     private final ValueCompression compression;
+    private final ExpiryChecks expiries;
 
     ClientGate(
             LocalReplica local,
@@ -83,6 +83,7 @@ final class ClientGate {
         this.versions = local.rules().versions();
         this.compression = compression;
         this.sizes = sizes;
+        this.expiries = new ExpiryChecks(local, this);
     }
 
     Bucket bucket(String name) throws RefusedException {
@@ -119,14 +120,14 @@ final class ClientGate {
                 get.consistency(),
                 bucket.r(),
                 localQuorum ? nearOwners(key, keyspace.hash(key)) : bucket.n());
-        int touchSeconds = lifeSeconds("touch", get.touch());
+        long touchMillis = expiries.lifeMillis("touch", get.touch(), bucket);
         return new GetCommand(
                 key,
                 r,
                 owners("pr", get.pr(), "r", r),
                 get.mode() == null ? bucket.readMode() : get.mode(),
                 localQuorum,
-                touchSeconds,
+                touchMillis,
                 get.r().isEmpty() ? get.consistency() : null);
     }
 
@@ -171,9 +172,7 @@ final class ClientGate {
                 throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
             }
         }
-        int expirySeconds = keptExpirySeconds(write);
-        int expireAfterSeconds =
-                write.keptExpiry().isPresent() ? secondsLeft(expirySeconds, bucket) : expireAfterSeconds(write, bucket);
+        ExpiryChecks.CheckedExpiry expiry = expiries.of(write, bucket);
         Sibling.Content kind = value == null ? Sibling.Content.TOMBSTONE : Sibling.Content.VALUE;
         Bytes stored = value == null ? Bytes.EMPTY : value;
         if (value != null && write.mutation() == null && bucket.compresses()) {
@@ -198,68 +197,13 @@ final class ClientGate {
                 write.mode() == null ? bucket.writeMode() : write.mode(),
                 localQuorum,
                 write.ifCurrent(),
-                expireAfterSeconds,
-                expirySeconds,
+                expiry.expireAfterSeconds(),
+                expiry.expirySeconds(),
+                expiry.earlyMillis(),
+                expiry.shortens(),
                 write.carried(),
                 write.mutation(),
                 write.w().isEmpty() ? write.consistency() : null);
-    }
-
-    /** Since 2020; 0 if the write keeps no expiry, or keeps that the value has none. */
-    private int keptExpirySeconds(ClientWrite write) throws RefusedException {
-        if (write.keptExpiry().isPresent() && write.value() == null) {
-            throw invalid("kept_expiry", "a delete has no expiry");
-        }
-        long kept = write.keptExpiry().orElse(ClientWrite.NEVER);
-        if (kept == ClientWrite.NEVER) {
-            return 0;
-        }
-        require(Feature.EXPIRY, "kept_expiry");
-        if (kept <= Sibling.EPOCH_SECONDS || kept - Sibling.EPOCH_SECONDS >= Sibling.NO_EXPIRY) {
-            throw invalid(
-                    "kept_expiry",
-                    "no value can expire " + kept + " s after 1970: pass the expire_time of a read, unchanged");
-        }
-        return (int) (kept - Sibling.EPOCH_SECONDS);
-    }
-
-    /** The life that comes closest to a kept expiry. A coordinator of a release without kept expiries goes by it. */
-    private int secondsLeft(int expirySeconds, Bucket bucket) {
-        int longest = bucket.longestLifeSeconds();
-        if (expirySeconds == 0) {
-            return longest;
-        }
-        int left = Math.max(1, expirySeconds - local.lifetimes().expiryAfter(0));
-        return Math.min(left, longest == 0 ? Bucket.MAX_LIFE_SECONDS : longest);
-    }
-
-    private int expireAfterSeconds(ClientWrite write, Bucket bucket) throws RefusedException {
-        int asked = lifeSeconds("expire_after", write.expireAfter());
-        int longest = bucket.longestLifeSeconds();
-        if (write.value() == null) {
-            if (asked != 0) {
-                throw invalid("expire_after", "a delete has no expiry");
-            }
-            return 0;
-        }
-        if (longest != 0 && asked > longest) {
-            throw invalid(
-                    "expire_after",
-                    asked + " s is more than the longest life in bucket " + bucket.name() + ", " + longest + " s");
-        }
-        return asked != 0 ? asked : bucket.expireAfterSeconds() != 0 ? bucket.expireAfterSeconds() : longest;
-    }
-
-    /** Rounded up; 0 for null. */
-    private int lifeSeconds(String field, @Nullable Duration life) throws RefusedException {
-        if (life == null) {
-            return 0;
-        }
-        require(Feature.EXPIRY, field);
-        if (life.isNegative() || life.isZero() || life.compareTo(Duration.ofSeconds(Bucket.MAX_LIFE_SECONDS)) > 0) {
-            throw invalid(field, "it must be above 0 and at most 3650 days, not " + life.toSeconds() + " s");
-        }
-        return (int) life.plusNanos(999_999_999).toSeconds();
     }
 
     void require(Feature feature, String what) throws RefusedException {
@@ -319,7 +263,8 @@ final class ClientGate {
         if (object == null) {
             // A key that was never written has a context too, an empty one. A client that sends it back must not
             // replace what others have written since.
-            return Result.of(new ClientAnswer(List.of(), tokens.seal(key, hash, CausalContext.EMPTY), answer.report()));
+            Bytes context = tokens.seal(key, hash, CausalContext.EMPTY);
+            return Result.of(new ClientAnswer(List.of(), context, answer.report(), false, 0, 0, 0, whole.timeMillis()));
         }
         List<Sibling> values = local.lifetimes().shown(key, object);
         if (!PlainValues.restore(values, key, compression)) {
@@ -328,8 +273,9 @@ final class ClientGate {
         // No write to a set uses a context, and that of a thousand items may be too long for a token.
         Bytes context = tokens.seal(
                 key, hash, keyspace.typeOf(key) == BucketType.SET ? CausalContext.EMPTY : versions.readContext(object));
+        long version = RegisterState.versionIn(object.context());
         return Result.of(new ClientAnswer(
-                values, context, answer.report(), answer.partial(), RegisterState.versionIn(object.context()), 0));
+                values, context, answer.report(), answer.partial(), version, 0, 0, whole.timeMillis()));
     }
 
     Result<ClientAnswer> answer(Key key, KeyHash hash, WriteAnswer answer) {
@@ -343,8 +289,15 @@ final class ClientGate {
                         answer.report(),
                         false,
                         answer.version(),
-                        answer.number()))
+                        answer.number(),
+                        answer.expiryMillis(),
+                        answer.expiryMillis() == 0 ? 0 : timeOfAnswer()))
                 : Result.failed(Failure.of(Failure.Kind.QUORUM_NOT_MET).with("cause", PlainValues.UNREADABLE));
+    }
+
+    /** Rounded up like an expiry, so that the life that is left never exceeds the TTL. */
+    private long timeOfAnswer() {
+        return local.lifetimes().nowMillis() + 1;
     }
 
     private @Nullable CausalContext open(Key key, KeyHash hash, Bytes token) throws RefusedException {

@@ -189,15 +189,16 @@ final class MergingWrites {
                 amount,
                 shareName(command.key(), dot),
                 local.node().asOf(),
-                expiry);
+                expiry,
+                command.mutation() instanceof Mutation.Increment increment && increment.ensuresExpiry());
         StoredRecord record = versions.counters().write(held, command.key(), write, nowSeconds);
         int shares = before.added().shares().size();
         if (CounterRules.stateOf(record, nowSeconds).added().shares().size() > shares) {
             if (shares >= CounterRules.MAX_SHARES) {
                 countersFull.increment();
                 return full("the counter has " + shares + " shares, and the limit is " + CounterRules.MAX_SHARES
-                        + ". Nothing was written. Shares are folded only while all nodes and linked clusters answer:"
-                        + " see 'kvctl cluster status'");
+                        + ". Nothing was written. Shares with an expiry stay until then. The others are folded only while all nodes and"
+                        + " linked clusters answer: see 'kvctl cluster status'");
             }
             sharesOpened.increment();
         }

@@ -84,7 +84,7 @@ final class RegisterCoordinator {
         long deadlineNanos = node.clock().nanos() + timeout.toNanos();
         Duration share = Duration.ofNanos(timeout.toNanos() / 2);
         registers.tryRead(
-                new RegisterOperation.ReadValue(command.touchSeconds()), command.key(), hash, share, result -> {
+                new RegisterOperation.ReadValue(command.touchMillis()), command.key(), hash, share, result -> {
                     if (result == null) {
                         getAtFirstOwner(command, hash, node.timeUntil(deadlineNanos), done);
                     } else {
@@ -131,7 +131,7 @@ final class RegisterCoordinator {
 
     void getHere(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
         registers.submit(
-                new RegisterOperation.ReadValue(command.touchSeconds()),
+                new RegisterOperation.ReadValue(command.touchMillis()),
                 command.key(),
                 hash,
                 timeout,
@@ -240,8 +240,8 @@ final class RegisterCoordinator {
         WriteAnswer first = Objects.requireNonNull(known.answer());
         long version = RegisterState.versionIn(first.context());
         CausalContext context = RegisterState.contextOf(command.isDelete() ? 0 : version);
-        Consumer<@Nullable VersionedObject> answer = shown ->
-                done.accept(Result.of(new WriteAnswer(context, shown, first.report(), version, first.number())));
+        Consumer<@Nullable VersionedObject> answer = shown -> done.accept(Result.of(
+                new WriteAnswer(context, shown, first.report(), version, first.number(), first.expiryMillis())));
         if (!command.returnSiblings()) {
             answer.accept(null);
             return;
@@ -276,7 +276,8 @@ final class RegisterCoordinator {
 
     private static Result<GetAnswer> getAnswer(Result<Chosen> result) {
         return result.match(
-                chosen -> Result.of(new GetAnswer(chosen.state().shown(), chosen.report())), Result::<GetAnswer>failed);
+                chosen -> Result.of(new GetAnswer(chosen.state().shown(), chosen.report(), false, chosen.timeMillis())),
+                Result::<GetAnswer>failed);
     }
 
     /** No write has a rival here, and the report says so in the terms of the other types. */
@@ -298,6 +299,7 @@ final class RegisterCoordinator {
                 command.returnSiblings() ? state.shown() : null,
                 report,
                 state.version(),
-                command.mutation() == null ? 0 : Decimal.parse(state.value()).orElseThrow());
+                command.mutation() == null ? 0 : Decimal.parse(state.value()).orElseThrow(),
+                command.mutation() != null && state.expires() ? state.expiryMillis() : 0);
     }
 }

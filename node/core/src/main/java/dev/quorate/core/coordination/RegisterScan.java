@@ -95,7 +95,9 @@ final class RegisterScan {
                 RegisterState state = RegisterState.of(record.object());
                 // With a change feed, an owner has to judge what may have expired by its clock (changes.md X11).
                 int marginSeconds = bucket.feed().isOn() ? local.lifetimes().marginSeconds() : 0;
-                boolean expired = state.isPresent() && state.expirySeconds() - marginSeconds <= local.nowSeconds();
+                boolean expired = state.expires()
+                        && state.expiryMillis() - 1000L * marginSeconds
+                                <= local.lifetimes().nowMillis();
                 if (!expired && isConfirmed(Ballots.of(record.object()).accepted(), ofKey, bucket)) {
                     show(hash, record.key(), state.shown());
                 } else {

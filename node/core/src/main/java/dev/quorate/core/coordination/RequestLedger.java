@@ -166,7 +166,7 @@ final class RequestLedger {
         entry.overwrite = known.report().overwrite();
         // This also covers what the write superseded: an owner that has not received the write may still hold that.
         CausalContext context = versions.answerContext(known.effective(), known.dot(), nowSeconds);
-        entry.answer = new WriteAnswer(context, null, known.report(), 0, known.number());
+        entry.answer = new WriteAnswer(context, null, known.report(), 0, known.number(), known.expiryMillis());
         return entry;
     }
 
@@ -200,7 +200,13 @@ final class RequestLedger {
             int forgotten = answered.add(
                     entry.id,
                     new AnsweredWrites.AnsweredWrite(
-                            dot, entry.effective, entry.content, answer.report(), entry.sinceNanos, answer.number()));
+                            dot,
+                            entry.effective,
+                            entry.content,
+                            answer.report(),
+                            entry.sinceNanos,
+                            answer.number(),
+                            answer.expiryMillis()));
             evictions.add(forgotten);
         } else if (dot == null && !entry.inDoubt) {
             open.remove(entry.id, entry);

@@ -24,6 +24,7 @@ import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
@@ -72,6 +73,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     // What other owners held before a removal in a set or counter.
     private MergingWrites.@Nullable Observed observed;
     private long number;
+    private long numberExpiryMillis;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
@@ -358,7 +360,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             finish(neverBegan("the ring's floor rose while the owners were read"));
             return;
         }
-        StoredRecord known = read == null ? held : local.rules().versions().merge(held, key, read);
+        StoredRecord known = read == null
+                ? held
+                : local.lifetimes().toStore(held, local.rules().versions().merge(held, key, read));
         Result<MergingWrites.BuiltWrite> result = coordinator.merging.build(type, command, known, seen, expirySeconds);
         if (result instanceof Result.Answered<MergingWrites.BuiltWrite> built) {
             store(
@@ -532,6 +536,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         VersionedObject object = record.object();
         if (type == BucketType.COUNTER) {
             number = CounterRules.stateOf(record, local.nowSeconds()).value();
+            boolean expires = command.mutation() != null && object.endSeconds() != Sibling.NO_EXPIRY;
+            numberExpiryMillis = expires ? ExpiryTimes.millisOf(object.endSeconds(), 0) : 0;
         }
         if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
             answerContext = local.rules().versions().readContext(object);
@@ -602,7 +608,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 ? fanOut.report(command.w(), Contest.UNKNOWN, contest == Contest.ALONE ? Overwrite.AT_ONCE : overwrite)
                 : fanOut.report(command.w(), contest, overwrite);
         WriteAnswer answer = new WriteAnswer(
-                context, answerObject, times == null ? report : report.withTimes(timesIfSlow()), 0, number);
+                context,
+                answerObject,
+                times == null ? report : report.withTimes(timesIfSlow()),
+                0,
+                number,
+                numberExpiryMillis);
         if (plain && tally != null && contest != Contest.ALONE) {
             end();
             coordinator.rewrites.complete(

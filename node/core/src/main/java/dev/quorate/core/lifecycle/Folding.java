@@ -49,7 +49,7 @@ final class Folding {
                 : null;
     }
 
-    /** Whether this member agrees. Closing its share need not wait for the disk, since a restart closes it too. */
+    /** Whether this member agrees. Closing its shares need not wait for the disk, since a restart closes them too. */
     boolean vouch(KeyDigest key, Tally.Cut cut, StoredRecord held, boolean secondQuestion) {
         CounterState state = held.object().counter();
         if (state == null || digest(key.hash(), state, cut) != key.digest()) {
@@ -59,9 +59,7 @@ final class Folding {
                 local.keyspace().shareGroupOf(held.key(), ownCluster),
                 node.self().number(),
                 held.own() == null ? 0 : held.own().boot());
-        Tally.Share open = rules.openShare(state, held.own(), self);
-        return open == null
-                || !cut.covers(open)
+        return rules.openShares(state, held.own(), self).stream().noneMatch(cut::covers)
                 || !rules.closesShare(secondQuestion)
                 || replace(key.hash(), held, new StoredRecord(held.key(), held.object(), null, held.hints()));
     }

@@ -2,6 +2,7 @@ package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt 0 or 1 for the first
  * @param mode null for the bucket's default
  * @param expireAfter null for the bucket's default
- * @param keptExpiry overrides {@code expireAfter}: in seconds since 1970, or {@link #NEVER}
+ * @param fixedExpiry overrides {@code expireAfter}
  * @param carried whether an SDK has remembered the context, and the caller gave none
  * @param mutation null for a put or delete
  */
@@ -35,16 +36,59 @@ public record ClientWrite(
         @Nullable Mode mode,
         boolean ifCurrent,
         @Nullable Duration expireAfter,
-        OptionalLong keptExpiry,
         boolean carried,
-        @Nullable Mutation mutation) {
+        @Nullable Mutation mutation,
+        @Nullable FixedExpiry fixedExpiry) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
 
     /** The kept expiry of a value that does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Without a kept expiry or a carried context. */
+    /** @param keptSeconds a kept expiry in seconds since 1970, or {@link #NEVER} */
+    public ClientWrite(
+            String bucket,
+            Bytes key,
+            @Nullable Bytes value,
+            Bytes contextToken,
+            Consistency consistency,
+            OptionalInt w,
+            OptionalInt pw,
+            boolean returnSiblings,
+            boolean ifAbsent,
+            Bytes requestId,
+            int attempt,
+            @Nullable Mode mode,
+            boolean ifCurrent,
+            @Nullable Duration expireAfter,
+            OptionalLong keptSeconds,
+            boolean carried,
+            @Nullable Mutation mutation) {
+        this(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                carried,
+                mutation,
+                keptSeconds.isEmpty() ? null : new FixedExpiry(millisOf(keptSeconds.getAsLong()), true));
+    }
+
+    private static long millisOf(long seconds) {
+        return seconds == NEVER ? ExpiryTimes.NEVER : 1000 * seconds;
+    }
+
+    /** Without a fixed expiry or a carried context. */
     public ClientWrite(
             String bucket,
             Bytes key,
@@ -75,8 +119,8 @@ public record ClientWrite(
                 mode,
                 ifCurrent,
                 expireAfter,
-                OptionalLong.empty(),
                 false,
+                null,
                 null);
     }
 
@@ -128,9 +172,9 @@ public record ClientWrite(
                 mode,
                 ifCurrent,
                 expireAfter,
-                keptExpiry,
                 carried,
-                mutation);
+                mutation,
+                fixedExpiry);
     }
 
     /** The same key and options, with a mutation in place of the value. */
@@ -150,9 +194,9 @@ public record ClientWrite(
                 mode,
                 ifCurrent,
                 expireAfter,
-                keptExpiry,
                 carried,
-                change);
+                change,
+                fixedExpiry);
     }
 
     /** The size of the value or mutation. */

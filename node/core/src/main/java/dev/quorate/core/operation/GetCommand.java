@@ -2,6 +2,7 @@ package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A read to coordinate: {@code r} answers, {@code pr} of them from owners. Already checked against the bucket's limits.
  *
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code r} from its own ring
- * @param touchSeconds 0 for a plain read
+ * @param touchMillis 0 for a plain read
  * @param level from which {@code r} was computed, and is computed again if the replicas were raised; null if the client gave a number
  */
 public record GetCommand(
@@ -18,11 +19,11 @@ public record GetCommand(
         int pr,
         Mode mode,
         boolean localQuorum,
-        int touchSeconds,
+        long touchMillis,
         @Nullable Consistency level) {
     /** With a number as R. */
-    public GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum, int touchSeconds) {
-        this(key, r, pr, mode, localQuorum, touchSeconds, null);
+    public GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum, long touchMillis) {
+        this(key, r, pr, mode, localQuorum, touchMillis, null);
     }
 
     /** For a quorum among all replicas. */
@@ -30,13 +31,23 @@ public record GetCommand(
         this(key, r, pr, mode, false, 0);
     }
 
+    /** Rounded up. */
+    public int touchSeconds() {
+        return (int) ExpiryTimes.wholeSeconds(touchMillis);
+    }
+
     /**
      * A read that reached its quorum.
      *
      * @param object null when no replica asked holds a record
      * @param partial whether the object is only what an answer can carry, and its context covers nothing else
+     * @param timeMillis the clock of the owner that decided a linearizable read, in Unix time; 0 for other reads, and from earlier releases
      */
-    public record GetAnswer(@Nullable VersionedObject object, Report report, boolean partial) {
+    public record GetAnswer(@Nullable VersionedObject object, Report report, boolean partial, long timeMillis) {
+        public GetAnswer(@Nullable VersionedObject object, Report report, boolean partial) {
+            this(object, report, partial, 0);
+        }
+
         public GetAnswer(@Nullable VersionedObject object, Report report) {
             this(object, report, false);
         }

@@ -14,8 +14,16 @@ public sealed interface Mutation {
     /** Equal exactly for equal mutations, so a retry can be told from another write with the same request id. */
     Bytes encoded();
 
-    /** Adds to a number; an absent key counts as 0. */
-    record Increment(long amount) implements Mutation {
+    /**
+     * Adds to a number; an absent key counts as 0.
+     *
+     * @param ensuresExpiry whether the write's expiry applies to a number without one, and not only to a new key
+     */
+    record Increment(long amount, boolean ensuresExpiry) implements Mutation {
+        public Increment(long amount) {
+            this(amount, false);
+        }
+
         @Override
         public int bytes() {
             return Long.BYTES;
@@ -23,8 +31,11 @@ public sealed interface Mutation {
 
         @Override
         public Bytes encoded() {
-            ByteWriter out = new ByteWriter(Long.BYTES);
+            ByteWriter out = new ByteWriter(Long.BYTES + 1);
             out.fixed64(amount);
+            if (ensuresExpiry) {
+                out.varint(1);
+            }
             return out.bytes();
         }
     }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code w} from its own ring
  * @param expireAfterSeconds 0 if the value does not expire
  * @param expirySeconds since 2020: a fixed expiry, which overrides {@code expireAfterSeconds}; 0 for none
+ * @param earlyMillis 0 to 999: in a linearizable bucket, the expiry that counts is so much earlier than its whole seconds say
+ * @param shortens whether the fixed expiry also replaces a later one, to which a touch has moved it
  * @param carried whether an SDK has remembered {@code seen}, and the caller gave no context
  * @param mutation null for a put or delete
  * @param level from which {@code w} was computed, and is computed again if the replicas are raised; null if the client gave a number
@@ -40,6 +42,8 @@ public record WriteCommand(
         boolean ifCurrent,
         int expireAfterSeconds,
         int expirySeconds,
+        int earlyMillis,
+        boolean shortens,
         boolean carried,
         @Nullable Mutation mutation,
         @Nullable Consistency level) {
@@ -72,6 +76,8 @@ public record WriteCommand(
                 ifCurrent,
                 expireAfterSeconds,
                 expiry,
+                earlyMillis,
+                shortens,
                 carried,
                 mutation,
                 level);
@@ -103,15 +109,21 @@ public record WriteCommand(
      * @param object the coordinator's record after the write; null unless siblings were requested
      * @param version in a linearizable bucket; 0 in the others
      * @param number what the key holds after an increment
+     * @param expiryMillis when that number expires, in Unix time; 0 if it does not, and for other writes
      */
     public record WriteAnswer(
-            CausalContext context, @Nullable VersionedObject object, Report report, long version, long number) {
+            CausalContext context,
+            @Nullable VersionedObject object,
+            Report report,
+            long version,
+            long number,
+            long expiryMillis) {
         public WriteAnswer(CausalContext context, @Nullable VersionedObject object, Report report) {
-            this(context, object, report, 0, 0);
+            this(context, object, report, 0, 0, 0);
         }
 
         public WriteAnswer with(Overwrite achieved) {
-            return new WriteAnswer(context, object, report.with(achieved), version, number);
+            return new WriteAnswer(context, object, report.with(achieved), version, number, expiryMillis);
         }
     }
 }

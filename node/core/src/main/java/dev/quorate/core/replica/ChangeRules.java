@@ -18,7 +18,7 @@ public class ChangeRules {
         }
         RegisterState before = RegisterState.of(held == null ? null : held.object());
         RegisterState after = RegisterState.of(record.object());
-        return before.version() != after.version() || before.expirySeconds() != after.expirySeconds();
+        return before.version() != after.version() || before.expiryMillis() != after.expiryMillis();
     }
 
     /** The stamp of an entry is this node's time, so a late write lands ahead of every reader (X1). */

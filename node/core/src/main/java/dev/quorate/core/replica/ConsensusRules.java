@@ -91,9 +91,9 @@ public class ConsensusRules {
         return true;
     }
 
-    /** The number that every new term exceeds (P11). */
-    public long termsAbove(Bucket bucket, long floor) {
-        return base(bucket, floor);
+    /** The number that every term exceeds which begins under that ring. The ring is above its floor, and so above what was collected (P11). */
+    public long termsAbove(Bucket bucket, long ringVersion) {
+        return base(bucket, ringVersion);
     }
 
     /** Whether a batch that has proposed a change keeps its {@code asOf}, so that the floor stops it before its lineage can be collected (P11). */
@@ -106,8 +106,8 @@ public class ConsensusRules {
         return held.highest() < base(bucket, floor);
     }
 
-    private static long base(Bucket bucket, long floor) {
-        long epoch = floor % RingVersion.EPOCHS;
+    private static long base(Bucket bucket, long ringVersion) {
+        long epoch = ringVersion % RingVersion.EPOCHS;
         boolean fits = epoch <= (Long.MAX_VALUE - bucket.firstVersion()) >> BITS_PER_EPOCH;
         return fits ? bucket.firstVersion() + (epoch << BITS_PER_EPOCH) : Long.MAX_VALUE;
     }

@@ -57,7 +57,12 @@ public final class Lifetimes {
 
     /** Seconds since 2020, as contexts store them, limited to their range even if the wall clock is wrong. */
     public int nowSeconds() {
-        return secondsOf(node.clock().wallMillis());
+        return secondsOf(nowMillis());
+    }
+
+    /** Unix time, by which linearizable values expire. */
+    public long nowMillis() {
+        return node.clock().wallMillis();
     }
 
     private static int secondsOf(long unixMillis) {
@@ -128,7 +133,8 @@ public final class Lifetimes {
         if (merged.object().counter() == null) {
             return merged;
         }
-        StoredRecord living = versions.counters().withoutExpired(merged, nowSeconds());
+        StoredRecord living =
+                versions.counters().toStore(held, merged, node.self().number(), nowSeconds());
         return held != null && living.object().equals(held.object()) ? held : living;
     }
 

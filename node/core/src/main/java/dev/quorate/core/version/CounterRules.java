@@ -1,12 +1,16 @@
 package dev.quorate.core.version;
 
 import dev.quorate.core.model.Key;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes, merges and folds counters (rules.md N1 to N5). It has no state, and only the simulation overrides it, to plant a mistake. */
+/** Changes, merges and folds counters (rules.md N1 to N5, N8). It has no state, and only tests override it, to plant a mistake. */
 public class CounterRules {
     /** A counter with this many shares gets no further one until collection has folded some. */
     public static final int MAX_SHARES = 1024;
@@ -20,8 +24,10 @@ public class CounterRules {
      * @param dot newly minted; it names the share if the write opens one
      * @param epoch the packed version of the coordinator's ring
      * @param expirySeconds applies only if the counter is absent; {@link Sibling#NO_EXPIRY} for none
+     * @param ensuresExpiry whether it also applies to a counter that has no expiry
      */
-    public record CounterWrite(boolean deletes, OptionalLong amount, Dot dot, long epoch, int expirySeconds) {}
+    public record CounterWrite(
+            boolean deletes, OptionalLong amount, Dot dot, long epoch, int expirySeconds, boolean ensuresExpiry) {}
 
     /** The state in a record, without expired shares. */
     public static CounterState stateOf(@Nullable StoredRecord record, int nowSeconds) {
@@ -33,27 +39,20 @@ public class CounterRules {
     public StoredRecord write(@Nullable StoredRecord held, Key key, CounterWrite write, int nowSeconds) {
         CounterState state = stateOf(held, nowSeconds - GRACE_SECONDS);
         Dot name = write.dot();
-        Tally.Share open = openShare(state, held == null ? null : held.own(), name.actor());
+        List<Tally.Share> open = openShares(state, held == null ? null : held.own(), name.actor());
         if (write.deletes()) {
             state = delete(state, write);
         }
         if (write.amount().isPresent()) {
+            if (write.ensuresExpiry() && state.endSeconds() == Sibling.NO_EXPIRY) {
+                state = expire(state, write);
+            }
             int end = state.endSeconds();
             int expiry = end <= Math.max(nowSeconds, CounterState.ENDED) ? write.expirySeconds() : end;
-            Tally.Share before =
-                    open != null && mayContinue(open, expiry) ? open : new Tally.Share(name, 0, 0, 0, expiry);
-            // A merge would drop a share below the cut.
-            long epoch = Math.max(
-                    write.epoch(), state.added().cutOf(before.cluster()).epoch());
-            open = new Tally.Share(
-                    before.name(),
-                    before.count() + 1,
-                    before.total() + write.amount().getAsLong(),
-                    epoch,
-                    expiry);
-            state = new CounterState(state.added().with(open), state.deleted());
+            Tally.Share before = shareFor(expiry, open, state.deleted());
+            state = add(state, before == null ? new Tally.Share(name, 0, 0, 0, expiry) : before, write, expiry);
         }
-        Dot own = open == null ? name : open.name();
+        Dot own = open.isEmpty() ? name : open.get(0).name();
         return new StoredRecord(
                 key,
                 state.toObject(held == null ? nowSeconds : Math.max(nowSeconds, writtenSeconds(held.object()))),
@@ -61,14 +60,84 @@ public class CounterRules {
                 held == null ? List.of() : held.hints());
     }
 
-    /** The share to which this process may add. Of any other, a replica may have a later copy than this record (rules.md N2). */
-    public Tally.@Nullable Share openShare(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
-        return own == null || own.boot() != self.boot() ? null : state.added().share(new Dot(self, own.from()));
+    /** Of the shares that can be reused, it takes the one that expires last, and leaves the others for shorter lives. Null if a share must be opened. */
+    private Tally.@Nullable Share shareFor(int expirySeconds, List<Tally.Share> open, Tally deleted) {
+        Tally.Share best = null;
+        for (Tally.Share share : open) {
+            if (mayContinue(share, expirySeconds)) {
+                return share;
+            }
+            if (mayReuse(share, deleted.contains(share), expirySeconds)
+                    && (best == null || share.expirySeconds() > best.expirySeconds())) {
+                best = share;
+            }
+        }
+        return best;
     }
 
-    /** Whether an increment with that expiry fits the open share. All copies of a share must expire together (rules.md N5). */
+    private CounterState add(CounterState state, Tally.Share before, CounterWrite write, int expirySeconds) {
+        // A merge would drop a share below the cut.
+        long epoch =
+                Math.max(write.epoch(), state.added().cutOf(before.cluster()).epoch());
+        Tally.Share after = new Tally.Share(
+                before.name(),
+                before.count() + 1,
+                before.total() + write.amount().getAsLong(),
+                epoch,
+                expirySeconds);
+        boolean reused =
+                before.expirySeconds() != expirySeconds && state.deleted().contains(before);
+        return state.with(
+                state.added().with(after), reused ? extend(state.deleted(), before, expirySeconds) : state.deleted());
+    }
+
+    /** The shares to which this process may add, oldest first: those that it has opened while it held the record without interruption. */
+    public final List<Tally.Share> openShares(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
+        Tally.Share first = openShare(state, own, self);
+        return first == null ? List.of() : sharesFrom(first.name(), state);
+    }
+
+    /** The oldest share to which this process may add. Of any earlier one, a replica may have a later copy than this record (rules.md N2). */
+    public Tally.@Nullable Share openShare(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
+        if (own == null || own.boot() != self.boot()) {
+            return null;
+        }
+        List<Tally.Share> open = sharesFrom(new Dot(self, own.from()), state);
+        return open.isEmpty() ? null : open.get(0);
+    }
+
+    /** The shares of that dot's actor, from its sequence number on. */
+    private static List<Tally.Share> sharesFrom(Dot first, CounterState state) {
+        List<Tally.Share> found = new ArrayList<>(1);
+        for (Tally.Share share : state.added().shares()) {
+            if (share.name().actor().equals(first.actor()) && share.name().sequence() >= first.sequence()) {
+                found.add(share);
+            }
+        }
+        return found;
+    }
+
+    /** Whether an increment with that expiry fits the open share. An increment that counts never changes its expiry (rules.md N5). */
     protected boolean mayContinue(Tally.Share open, int expirySeconds) {
         return open.expirySeconds() == expirySeconds;
+    }
+
+    /**
+     * Whether an open share may take an increment with another expiry, so that a counter does not fill up with its resets. All its increments must be
+     * deleted. And it must not end before an older copy, which could then return without its delete (rules.md N5).
+     */
+    protected boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
+        return deleted && open.expirySeconds() < expirySeconds && expirySeconds != Sibling.NO_EXPIRY;
+    }
+
+    /** The deleted copy of a reused share stays as long as the share, or its increments would count again (rules.md N5). */
+    protected Tally extend(Tally deleted, Tally.Share reused, int expirySeconds) {
+        return deleted.with(reused.withExpiry(expirySeconds));
+    }
+
+    /** Schedules a delete of the increments that have no expiry. Adding them again with one would count them twice if two nodes did it (rules.md N8). */
+    protected CounterState expire(CounterState state, CounterWrite write) {
+        return state.scheduling(Map.of(write.expirySeconds(), state.added().without(Tally.Share::expires)));
     }
 
     /** Marks the known increments as deleted, so that two concurrent deletes remove them once (rules.md N3). */
@@ -82,33 +151,48 @@ public class CounterRules {
         return own != null && own.boot() == dot.actor().boot() && own.from() <= dot.sequence();
     }
 
-    /** Returns the record itself unless it is a counter with expired shares. */
-    public StoredRecord withoutExpired(StoredRecord record, int nowSeconds) {
-        CounterState state = record.object().counter();
-        if (state == null) {
-            return record;
-        }
+    /**
+     * A merged record of a counter as it is stored: without expired shares. After the clock was set back, the merge may have brought an older copy of an
+     * open share that was dropped as expired. That copy must not be continued, so all shares are closed then.
+     *
+     * @param held the record before the merge
+     * @param node the number of this node
+     */
+    public StoredRecord toStore(@Nullable StoredRecord held, StoredRecord merged, int node, int nowSeconds) {
+        CounterState state = Objects.requireNonNull(merged.object().counter());
         CounterState living = state.at(nowSeconds - GRACE_SECONDS);
-        if (living.equals(state)) {
-            return record;
+        CounterState before = held == null ? null : held.object().counter();
+        StoredRecord.OwnInterval own = merged.own();
+        boolean returned = own != null && before != null && hasReturned(living.added(), before.added(), node, own);
+        if (!returned && living.equals(state)) {
+            return merged;
         }
-        // An older copy of an expired share may return if the clock is set back, and must not be open then.
-        StoredRecord.OwnInterval own = record.own();
-        boolean staysOpen = own != null
-                && living.added().shares().stream()
-                        .map(Tally.Share::name)
-                        .anyMatch(name -> name.actor().boot() == own.boot() && name.sequence() == own.from());
         return new StoredRecord(
-                record.key(), living.toObject(writtenSeconds(record.object())), staysOpen ? own : null, record.hints());
+                merged.key(), living.toObject(writtenSeconds(merged.object())), returned ? null : own, merged.hints());
+    }
+
+    /** Whether a merge has brought increments of an open share. Only this process adds to those, so it must have dropped them. */
+    protected boolean hasReturned(Tally merged, Tally before, int node, StoredRecord.OwnInterval own) {
+        for (Tally.Share share : merged.shares()) {
+            Actor actor = share.name().actor();
+            if (actor.node() == node
+                    && actor.boot() == own.boot()
+                    && share.name().sequence() >= own.from()
+                    && !before.contains(share)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Both must be counters. Returns {@code a}, or else {@code b}, itself if that one contains everything. */
     VersionedObject merge(VersionedObject a, VersionedObject b) {
         CounterState left = Objects.requireNonNull(a.counter());
         CounterState right = Objects.requireNonNull(b.counter());
-        CounterState merged = new CounterState(
-                withoutFolded(left.added().union(right.added())),
-                withoutFolded(left.deleted().union(right.deleted())));
+        CounterState merged = left.with(
+                        withoutFolded(left.added().union(right.added())),
+                        withoutFolded(left.deleted().union(right.deleted())))
+                .scheduling(right.scheduled());
         int seconds = Math.max(writtenSeconds(a), writtenSeconds(b));
         if (seconds == writtenSeconds(a) && merged.equals(left)) {
             return a;
@@ -118,9 +202,7 @@ public class CounterRules {
 
     /** Drops the shares that a sum contains (rules.md N4). */
     protected Tally withoutFolded(Tally tally) {
-        return tally.sums().isEmpty()
-                ? tally
-                : tally.without(share -> tally.cutOf(share.cluster()).covers(share));
+        return tally.withoutFolded();
     }
 
     /** The epoch below which that cluster should fold its shares, so that about half of {@code mostUnfolded} stay; 0 if it has no more than that limit. */
@@ -144,10 +226,12 @@ public class CounterRules {
 
     /** The part of a counter on which all members must agree before they fold. Increments above the cut do not change it (rules.md N4). */
     public CounterState below(CounterState state, Tally.Cut cut) {
-        return new CounterState(state.added().below(cut), state.deleted().below(cut));
+        SortedMap<Integer, Tally> scheduled = new TreeMap<>(state.scheduled());
+        scheduled.replaceAll((seconds, increments) -> increments.below(cut));
+        return new CounterState(state.added().below(cut), state.deleted().below(cut)).scheduling(scheduled);
     }
 
-    /** Whether a member that vouches for a cut closes its open share below it. Continued, that share would count twice (rules.md N4). */
+    /** Whether a member that vouches for a cut closes its open shares if one is below it. Continued, that share would count twice (rules.md N4). */
     public boolean closesShare(boolean secondQuestion) {
         return secondQuestion;
     }
@@ -155,7 +239,7 @@ public class CounterRules {
     /** The record of a counter with the shares below the cut added to their cluster's sum. */
     public StoredRecord fold(StoredRecord record, Tally.Cut cut) {
         CounterState state = Objects.requireNonNull(record.object().counter());
-        CounterState folded = new CounterState(state.added().folded(cut), state.deleted());
+        CounterState folded = state.with(state.added().folded(cut), state.deleted());
         return new StoredRecord(
                 record.key(), folded.toObject(writtenSeconds(record.object())), record.own(), record.hints());
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>u8 kind | varint version | u64 writer | varint ballots { varint distance from the one before } | varint length, value</pre>
  *
  * @param kind a value, compressed or not, or a tombstone
+ * @param expiryMillis in Unix time; {@link ExpiryTimes#NEVER} for none. It means nothing in a tombstone
  * @param version of the last put, delete or increment
  * @param writer a hash of that write's request id; {@link #NO_WRITER} if it had none
  * @param lineage ascending: of each of the last terms that changed the state, the last ballot that did (consensus.md P8)
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record RegisterState(
         Sibling.Content kind,
         Bytes value,
-        int expirySeconds,
+        long expiryMillis,
         long hybridTime,
         long version,
         long writer,
@@ -30,15 +31,21 @@ public record RegisterState(
     /** The expiry of a state without a value. It is long past, so the record is collected like any that has ended. */
     public static final int DELETED = 1;
 
+    private static final long DELETED_MILLIS = ExpiryTimes.millisOf(DELETED, 0);
+
     /** Of a key that was never written, or was collected. */
     public static final RegisterState NOTHING =
-            new RegisterState(Sibling.Content.TOMBSTONE, Bytes.EMPTY, DELETED, 0, 0, NO_WRITER, List.of());
+            new RegisterState(Sibling.Content.TOMBSTONE, Bytes.EMPTY, DELETED_MILLIS, 0, 0, NO_WRITER, List.of());
 
     /** Its sequence numbers are versions. It occurs in answers and contexts, and in no record. */
     private static final Actor VERSIONS = new Actor(0, Integer.MAX_VALUE, 0x13);
 
     private static final List<Sibling.Content> KINDS =
             List.of(Sibling.Content.VALUE, Sibling.Content.TOMBSTONE, Sibling.Content.COMPRESSED);
+
+    public RegisterState {
+        expiryMillis = kind == Sibling.Content.TOMBSTONE ? DELETED_MILLIS : expiryMillis;
+    }
 
     /** The accepted state of a record. @throws MalformedException unless {@link #acceptedAt} has written it */
     public static RegisterState of(@Nullable VersionedObject object) {
@@ -67,7 +74,7 @@ public record RegisterState(
         }
         Bytes value = reader.bytes((int) reader.varintBetween(0, deleted ? 0 : Integer.MAX_VALUE, "length of a value"));
         reader.end();
-        return new RegisterState(kind, value, sibling.expirySeconds(), sibling.hybridTime(), version, writer, lineage);
+        return new RegisterState(kind, value, sibling.expiryMillis(), sibling.hybridTime(), version, writer, lineage);
     }
 
     private Bytes encode() {
@@ -88,11 +95,33 @@ public record RegisterState(
     /** The object of an accept. It includes the promise, so that an owner that missed the prepare gets the same record as the others. */
     public VersionedObject acceptedAt(long ballot) {
         VersionedObject promise = Ballots.promise(Ballots.termOf(ballot));
-        Sibling accepted = new Sibling(
-                new Dot(Ballots.ACCEPTED, ballot), hybridTime, Sibling.Content.REGISTER, encode(), expirySeconds);
+        Sibling accepted = sibling(new Dot(Ballots.ACCEPTED, ballot), Sibling.Content.REGISTER, encode());
         return new VersionedObject(
                 promise.context().withInterval(Ballots.ACCEPTED, 1, ballot, 0),
                 new Sibling[] {promise.siblingArray()[0], accepted});
+    }
+
+    private Sibling sibling(Dot dot, Sibling.Content content, Bytes bytes) {
+        return isPresent()
+                ? new Sibling(
+                        dot,
+                        hybridTime,
+                        content,
+                        bytes,
+                        ExpiryTimes.secondsOf(expiryMillis),
+                        false,
+                        ExpiryTimes.earlyMillisOf(expiryMillis))
+                : new Sibling(
+                        dot,
+                        hybridTime,
+                        content,
+                        bytes,
+                        content == Sibling.Content.REGISTER ? DELETED : Sibling.NO_EXPIRY);
+    }
+
+    /** Whether it has a value that has an expiry. */
+    public boolean expires() {
+        return isPresent() && expiryMillis != ExpiryTimes.NEVER;
     }
 
     /** Whether it has a value, expired or not. */
@@ -108,18 +137,18 @@ public record RegisterState(
     /** The state after its value has expired. */
     public RegisterState expired() {
         return new RegisterState(
-                Sibling.Content.TOMBSTONE, Bytes.EMPTY, DELETED, hybridTime, version, NO_WRITER, lineage);
+                Sibling.Content.TOMBSTONE, Bytes.EMPTY, DELETED_MILLIS, hybridTime, version, NO_WRITER, lineage);
     }
 
-    public RegisterState withExpiry(int seconds) {
-        return new RegisterState(kind, value, seconds, hybridTime, version, writer, lineage);
+    public RegisterState withExpiry(long unixMillis) {
+        return new RegisterState(kind, value, unixMillis, hybridTime, version, writer, lineage);
     }
 
     /** An accepted sibling with an empty value, for scans of keys. */
     public static Sibling withoutValue(Sibling accepted) {
         RegisterState state = decode(accepted);
         RegisterState bare = new RegisterState(
-                state.kind, Bytes.EMPTY, state.expirySeconds, state.hybridTime, state.version, NO_WRITER, List.of());
+                state.kind, Bytes.EMPTY, state.expiryMillis, state.hybridTime, state.version, NO_WRITER, List.of());
         return accepted.withValue(Sibling.Content.REGISTER, bare.encode());
     }
 
@@ -130,11 +159,8 @@ public record RegisterState(
             return object;
         }
         RegisterState state = of(object);
-        int expiry = state.isPresent() ? state.expirySeconds : Sibling.NO_EXPIRY;
         return VersionedObject.of(
-                object.context(),
-                List.of(new Sibling(
-                        new Dot(Ballots.ACCEPTED, ballot), state.hybridTime, state.kind, state.value, expiry)));
+                object.context(), List.of(state.sibling(new Dot(Ballots.ACCEPTED, ballot), state.kind, state.value)));
     }
 
     /** Notes in the lineage that this ballot has changed the state. */
@@ -145,15 +171,13 @@ public record RegisterState(
             longer.remove(0);
         }
         longer.add(ballot);
-        return new RegisterState(kind, value, expirySeconds, hybridTime, version, writer, longer);
+        return new RegisterState(kind, value, expiryMillis, hybridTime, version, writer, longer);
     }
 
     /** The state as answers carry it: an ordinary value whose dot and context hold the version. Null without a value. */
     public @Nullable VersionedObject shown() {
         return isPresent()
-                ? new VersionedObject(
-                        contextOf(version),
-                        new Sibling[] {new Sibling(dotOf(version), hybridTime, kind, value, expirySeconds)})
+                ? new VersionedObject(contextOf(version), new Sibling[] {sibling(dotOf(version), kind, value)})
                 : null;
     }
 

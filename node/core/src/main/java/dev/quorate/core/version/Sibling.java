@@ -10,8 +10,10 @@ import dev.quorate.core.model.Check;
  * @param hybridTime the coordinator's hybrid clock at the write, unsigned; it orders writes only if {@code latestWins}
  * @param expirySeconds since 2020; from then on the value is not shown. {@link #NO_EXPIRY} for none. A touch raises it, so copies of one write may differ in it
  * @param latestWins whether a merge keeps only the sibling with the highest time, as in a bucket of the type latest
+ * @param earlyMillis 0 to 999: a linearizable value ends so long before {@code expirySeconds}. Collection and reminders go by the whole second
  */
-public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds, boolean latestWins) {
+public record Sibling(
+        Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds, boolean latestWins, int earlyMillis) {
     /** Later than every expiry. */
     public static final int NO_EXPIRY = Integer.MAX_VALUE;
 
@@ -43,6 +45,15 @@ public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int e
                 "a %s with the expiry %s",
                 kind,
                 expirySeconds);
+        Check.argument(
+                earlyMillis == 0 || earlyMillis > 0 && earlyMillis < 1000 && expirySeconds != NO_EXPIRY,
+                "an expiry %s ms before second %s",
+                earlyMillis,
+                expirySeconds);
+    }
+
+    public Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds, boolean latestWins) {
+        this(dot, hybridTime, kind, value, expirySeconds, latestWins, 0);
     }
 
     public Sibling(Dot dot, long hybridTime, Content kind, Bytes value) {
@@ -57,13 +68,18 @@ public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int e
         return expirySeconds != NO_EXPIRY;
     }
 
+    /** In Unix time; {@link ExpiryTimes#NEVER} for none. */
+    public long expiryMillis() {
+        return ExpiryTimes.millisOf(expirySeconds, earlyMillis);
+    }
+
     public Sibling withExpiry(int seconds) {
         return new Sibling(dot, hybridTime, kind, value, seconds, latestWins);
     }
 
     /** The same write with its value in another form. */
     public Sibling withValue(Content otherKind, Bytes other) {
-        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds, latestWins);
+        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds, latestWins, earlyMillis);
     }
 
     /** Whether clients can see it, until it expires. */

@@ -45,6 +45,10 @@ public record Tally(List<Share> shares, List<Sum> sums) {
             return expirySeconds != Sibling.NO_EXPIRY;
         }
 
+        Share withExpiry(int seconds) {
+            return new Share(name, count, total, epoch, seconds);
+        }
+
         int cluster() {
             return name.actor().cluster();
         }
@@ -116,6 +120,31 @@ public record Tally(List<Share> shares, List<Sum> sums) {
             }
         }
         return this;
+    }
+
+    /** Without the shares that a sum contains. */
+    Tally withoutFolded() {
+        return sums.isEmpty() ? this : without(share -> cutOf(share.cluster()).covers(share));
+    }
+
+    boolean isEmpty() {
+        return shares.isEmpty() && sums.isEmpty();
+    }
+
+    /** Without the shares and sums whose increments the other tally has all. */
+    Tally beyond(Tally other) {
+        return new Tally(
+                shares.stream().filter(share -> !other.contains(share)).toList(),
+                sums.stream()
+                        .filter(sum -> other.cutOf(sum.cluster()).epoch() < sum.cut())
+                        .toList());
+    }
+
+    /** Whether this tally has all increments of that copy of a share, in a copy of its own or in a sum. */
+    boolean contains(Share share) {
+        Share own = share(share.name());
+        return (own != null && own.count() >= share.count())
+                || cutOf(share.cluster()).covers(share);
     }
 
     /** The sum of the cut's cluster, and its shares below the cut. */

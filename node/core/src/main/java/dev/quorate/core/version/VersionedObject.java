@@ -26,6 +26,9 @@ public final class VersionedObject {
     /** In the byte of the kind: {@link Sibling#latestWins}. */
     private static final int LATEST_WINS = 0x40;
 
+    /** In the byte of the kind: {@link Sibling#earlyMillis} follows the expiry. */
+    private static final int ENDS_EARLY = 0x20;
+
     private static final Sibling.Content[] KINDS = Sibling.Content.values();
 
     private final CausalContext context;
@@ -250,6 +253,7 @@ public final class VersionedObject {
                     + Long.BYTES
                     + 1
                     + (sibling.expires() ? Wire.varintSize(sibling.expirySeconds()) : 0)
+                    + (sibling.earlyMillis() != 0 ? Wire.varintSize(sibling.earlyMillis()) : 0)
                     + Wire.varintSize(length)
                     + length;
         }
@@ -263,9 +267,13 @@ public final class VersionedObject {
             position = Wire.fixed64(array, position, sibling.hybridTime());
             array[position++] = (byte) (sibling.kind().ordinal()
                     | (sibling.expires() ? EXPIRES : 0)
+                    | (sibling.earlyMillis() != 0 ? ENDS_EARLY : 0)
                     | (sibling.latestWins() ? LATEST_WINS : 0));
             if (sibling.expires()) {
                 position = Wire.varint(array, position, sibling.expirySeconds());
+            }
+            if (sibling.earlyMillis() != 0) {
+                position = Wire.varint(array, position, sibling.earlyMillis());
             }
             position = Wire.varint(array, position, value.length);
             System.arraycopy(value, 0, array, position, value.length);
@@ -302,9 +310,14 @@ public final class VersionedObject {
             boolean latestWins = (kind & LATEST_WINS) != 0;
             kind &= ~LATEST_WINS;
             int expirySeconds = Sibling.NO_EXPIRY;
-            if (kind >= EXPIRES && kind - EXPIRES != Sibling.Content.TOMBSTONE.ordinal()) {
-                kind -= EXPIRES;
+            int earlyMillis = 0;
+            int bareKind = kind & ~(EXPIRES | ENDS_EARLY);
+            if (kind >= EXPIRES && bareKind != Sibling.Content.TOMBSTONE.ordinal()) {
                 expirySeconds = (int) reader.varintBetween(1, Sibling.NO_EXPIRY - 1, "expiry");
+                if ((kind & ENDS_EARLY) != 0) {
+                    earlyMillis = (int) reader.varintBetween(1, 999, "milliseconds of an expiry");
+                }
+                kind = bareKind;
             }
             if (kind >= KINDS.length) {
                 throw reader.malformed("unknown kind " + kind);
@@ -317,7 +330,8 @@ public final class VersionedObject {
                     KINDS[kind],
                     reader.bytes(length),
                     expirySeconds,
-                    latestWins);
+                    latestWins,
+                    earlyMillis);
         }
         return siblings;
     }

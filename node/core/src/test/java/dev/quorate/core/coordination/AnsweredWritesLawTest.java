@@ -96,7 +96,7 @@ class AnsweredWritesLawTest {
         long maxBytes = 8L * AnsweredWrites.PAGE_ENTRIES * contextBytes;
         AnsweredWrites writes = new AnsweredWrites(room, maxBytes);
         Report report = new Report(new NodeId(1), List.of(new NodeId(1)), 1, 1, List.of());
-        AnsweredWrite write = new AnsweredWrite(new Dot(new Actor(1, 1, 1), 1), large, 0, report, 0, 0);
+        AnsweredWrite write = new AnsweredWrite(new Dot(new Actor(1, 1, 1), 1), large, 0, report, 0, 0, 0);
         int forgotten = 0;
         for (int i = 0; i < 10_000; i++) {
             forgotten += writes.add(new KeyHash(i, -i), write);
@@ -133,6 +133,7 @@ class AnsweredWritesLawTest {
                 random.nextLong(),
                 report,
                 since,
+                random.nextLong(),
                 random.nextLong());
     }
 

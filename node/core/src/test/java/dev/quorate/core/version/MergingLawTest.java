@@ -129,8 +129,13 @@ class MergingLawTest {
         int now = NOW + random.nextInt(5);
         if (type == BucketType.COUNTER) {
             OptionalLong amount = removes ? OptionalLong.empty() : OptionalLong.of(random.nextLong());
+            boolean ensures = expiry != Sibling.NO_EXPIRY && random.nextBoolean();
             return rules.counters()
-                    .write(held, KEY, new CounterRules.CounterWrite(removes, amount, dot, dot.sequence(), expiry), now);
+                    .write(
+                            held,
+                            KEY,
+                            new CounterRules.CounterWrite(removes, amount, dot, dot.sequence(), expiry, ensures),
+                            now);
         }
         Bytes value = Bytes.utf8("v" + random.nextInt(4));
         long time = rules.latest().timeOfWrite(held, CausalContext.EMPTY, random.nextInt(8));

@@ -56,17 +56,30 @@ class RegisterStateLawTest {
 
     @Test
     void theStoredFormatStays() {
-        RegisterState state =
-                new RegisterState(Sibling.Content.COMPRESSED, Bytes.utf8("v"), 9, 0, 2049, 7, List.of(1025L, 2049L));
+        RegisterState state = new RegisterState(
+                Sibling.Content.COMPRESSED,
+                Bytes.utf8("v"),
+                ExpiryTimes.millisOf(9, 0),
+                0,
+                2049,
+                7,
+                List.of(1025L, 2049L));
 
         assertThat(state.acceptedAt(2049).values().get(0).value().hex())
                 .isEqualTo("02" + "8110" + "0000000000000007" + "02" + "8108" + "8008" + "0176");
+        assertThat(state.shown().encoded().hex()).endsWith("82" + "09" + "0176");
+        assertThat(state.withExpiry(state.expiryMillis() - 250)
+                        .shown()
+                        .encoded()
+                        .hex())
+                .endsWith("a2" + "09" + "fa01" + "0176");
     }
 
     private static RegisterState stateAt(long ballot) {
         Sibling.Content kind = ballot % 2 == 0 ? Sibling.Content.VALUE : Sibling.Content.COMPRESSED;
+        long expiry = ballot % 5 == 0 ? ExpiryTimes.NEVER : ExpiryTimes.millisOf(9, (int) (ballot % 4) * 333);
         RegisterState state = new RegisterState(
-                        kind, Decimal.text(ballot), Sibling.NO_EXPIRY, ballot, ballot, -ballot, List.of(1L))
+                        kind, Decimal.text(ballot), expiry, ballot, ballot, -ballot, List.of(1L))
                 .changedAt(ballot);
         return ballot % 3 == 0 ? state.expired() : state;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientAnswer;
@@ -9,11 +10,13 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.Consistency;
@@ -38,11 +41,13 @@ import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
 import java.time.Duration;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between the messages of the client API and core's requests and answers. Core checks the values. */
 public final class KvCodec {
+    /** The end of the year 9999. */
+    private static final long LAST_TIMESTAMP_SECONDS = 253_402_300_799L;
+
     private KvCodec() {}
 
     static Result<ClientGet> get(GetRequest request) {
@@ -176,7 +181,7 @@ public final class KvCodec {
     }
 
     static Result<ClientWrite> increment(IncrementRequest request) {
-        Mutation increment = new Mutation.Increment(request.getAmount());
+        Mutation increment = new Mutation.Increment(request.getAmount(), request.getEnsureExpiry());
         return write(
                 request.getBucket(), request.getKey(), Bytes.EMPTY, increment, ByteString.EMPTY, request.getOptions());
     }
@@ -202,6 +207,10 @@ public final class KvCodec {
         if (options.getMode() == Mode.UNRECOGNIZED) {
             return Result.failed(unknownMode(options.getModeValue()));
         }
+        if (options.hasExpireTime() && options.hasKeptExpiry()) {
+            return Result.failed(StatusMapping.invalidField(
+                    "expire_time", "it cannot be combined with kept_expiry: leave out one of them"));
+        }
         return Result.of(new ClientWrite(
                 bucketName(bucket),
                 ProtoValues.copyOf(key),
@@ -218,21 +227,26 @@ public final class KvCodec {
                 mode(options.getMode()),
                 options.getIfCurrent(),
                 ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter()),
-                keptExpiry(options),
                 options.getCarried(),
-                mutation));
+                mutation,
+                fixedExpiry(options)));
     }
 
-    private static OptionalLong keptExpiry(WriteOptions options) {
+    private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {
+        if (options.hasExpireTime()) {
+            return new FixedExpiry(millisOf(options.getExpireTime()), false);
+        }
         if (!options.hasKeptExpiry()) {
-            return OptionalLong.empty();
+            return null;
         }
         KeptExpiry kept = options.getKeptExpiry();
-        // Reads show whole seconds.
-        return OptionalLong.of(
-                kept.hasExpireTime()
-                        ? Math.min(kept.getExpireTime().getSeconds(), ClientWrite.NEVER - 1)
-                        : ClientWrite.NEVER);
+        return new FixedExpiry(kept.hasExpireTime() ? millisOf(kept.getExpireTime()) : ExpiryTimes.NEVER, true);
+    }
+
+    /** Rounded up. A time outside the range of the type stays far beyond every limit. */
+    private static long millisOf(Timestamp time) {
+        long seconds = Math.max(-LAST_TIMESTAMP_SECONDS, Math.min(time.getSeconds(), LAST_TIMESTAMP_SECONDS));
+        return 1000 * seconds - Math.floorDiv(-(long) time.getNanos(), 1_000_000);
     }
 
     /**
@@ -255,6 +269,9 @@ public final class KvCodec {
                 .setReport(ReportMessages.of(answer.report()))
                 .setWeakNotFound(answer.siblings().isEmpty() && !answer.report().strict())
                 .setPartial(answer.partial());
+        if (answer.timeMillis() != 0) {
+            response.setTime(ProtoValues.timestamp(answer.timeMillis()));
+        }
         for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
             response.addSiblings(sibling(sibling, answer.version()));
         }
@@ -283,11 +300,17 @@ public final class KvCodec {
     }
 
     static IncrementResponse incrementResponse(ClientAnswer answer) {
-        return IncrementResponse.newBuilder()
+        IncrementResponse.Builder response = IncrementResponse.newBuilder()
                 .setValue(answer.number())
                 .setVersion(answer.version())
-                .setReport(ReportMessages.of(answer.report()))
-                .build();
+                .setReport(ReportMessages.of(answer.report()));
+        if (answer.expiryMillis() != 0) {
+            response.setExpireTime(ProtoValues.timestamp(answer.expiryMillis()));
+        }
+        if (answer.timeMillis() != 0) {
+            response.setTime(ProtoValues.timestamp(answer.timeMillis()));
+        }
+        return response.build();
     }
 
     static UpdateSetResponse updateSetResponse(ClientAnswer answer) {
@@ -314,8 +337,7 @@ public final class KvCodec {
                 .setVersionIdBytes(VersionIds.of(sibling.dot()))
                 .setUpdateTime(ProtoValues.timestamp(millis));
         if (sibling.expires()) {
-            message.setExpireTime(ProtoValues.timestamp(
-                    1000 * (dev.quorate.core.version.Sibling.EPOCH_SECONDS + sibling.expirySeconds())));
+            message.setExpireTime(ProtoValues.timestamp(sibling.expiryMillis()));
         }
         return switch (sibling.kind()) {
             case VALUE -> message.setValue(ProtoValues.wrap(sibling.value())).build();

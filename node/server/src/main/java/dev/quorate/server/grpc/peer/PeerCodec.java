@@ -20,6 +20,7 @@ import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.proto.peer.v1.AskHintCredits;
@@ -164,7 +165,7 @@ final class PeerCodec {
                                 notNegative(get.getPr()),
                                 mode(get.getSloppy()),
                                 get.getLocalQuorum(),
-                                notNegative(get.getTouchSeconds()),
+                                touchMillis(get),
                                 QuorumLevelCodec.level(get.getLevel())),
                         get.getRowEpoch(),
                         get.getForLineage());
@@ -453,9 +454,20 @@ final class PeerCodec {
                 .setR(command.r())
                 .setPr(command.pr())
                 .setTouchSeconds(command.touchSeconds())
+                .setEarlyMillis(ExpiryTimes.millisToWholeSecond(command.touchMillis()))
                 .setSloppy(command.mode() == Mode.SLOPPY)
                 .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum());
+    }
+
+    private static long touchMillis(ForwardGet get) {
+        Check.argument(get.getTouchSeconds() != 0 || get.getEarlyMillis() == 0, "milliseconds without a touch");
+        return 1000L * notNegative(get.getTouchSeconds()) - partOfSecond(get.getEarlyMillis());
+    }
+
+    private static int partOfSecond(int millis) {
+        Check.argument(millis >= 0 && millis < 1000, "%d ms as part of a second", millis);
+        return millis;
     }
 
     private static ForwardWrite.Builder forwardWrite(WriteCommand command) {
@@ -467,6 +479,8 @@ final class PeerCodec {
                 .setIfCurrent(command.ifCurrent())
                 .setExpireAfterSeconds(command.expireAfterSeconds())
                 .setExpirySeconds(command.expirySeconds())
+                .setEarlyMillis(command.earlyMillis())
+                .setShortens(command.shortens())
                 .setCarried(command.carried())
                 .setReturnSiblings(command.returnSiblings())
                 .setRequestId(ProtoValues.wrap(command.requestId()))
@@ -479,7 +493,7 @@ final class PeerCodec {
             message.setValue(ProtoValues.wrap(command.value()));
         }
         if (command.mutation() instanceof Mutation.Increment increment) {
-            message.setAmount(increment.amount());
+            message.setAmount(increment.amount()).setEnsureExpiry(increment.ensuresExpiry());
         } else if (command.mutation() instanceof Mutation.SetUpdate update) {
             update.add().forEach(item -> message.addAdd(ProtoValues.wrap(item)));
             update.remove().forEach(item -> message.addRemove(ProtoValues.wrap(item)));
@@ -510,6 +524,8 @@ final class PeerCodec {
                 message.getIfCurrent(),
                 notNegative(message.getExpireAfterSeconds()),
                 notNegative(message.getExpirySeconds()),
+                partOfSecond(message.getEarlyMillis()),
+                message.getShortens(),
                 message.getCarried(),
                 mutation(message),
                 QuorumLevelCodec.level(message.getLevel()));
@@ -517,7 +533,7 @@ final class PeerCodec {
 
     private static @Nullable Mutation mutation(ForwardWrite message) {
         if (message.hasAmount()) {
-            return new Mutation.Increment(message.getAmount());
+            return new Mutation.Increment(message.getAmount(), message.getEnsureExpiry());
         }
         return message.getAddCount() + message.getRemoveCount() == 0
                 ? null
@@ -537,8 +553,10 @@ final class PeerCodec {
     }
 
     private static Forwarded forwarded(GetAnswer answer, List<Long> lineage) {
-        ForwardedGet.Builder get =
-                ForwardedGet.newBuilder().setPartial(answer.partial()).addAllLineage(lineage);
+        ForwardedGet.Builder get = ForwardedGet.newBuilder()
+                .setPartial(answer.partial())
+                .setTimeMillis(answer.timeMillis())
+                .addAllLineage(lineage);
         if (answer.object() != null) {
             get.setObject(ProtoValues.wrap(answer.object().encoded()));
         }
@@ -549,6 +567,7 @@ final class PeerCodec {
         ForwardedWrite.Builder write = ForwardedWrite.newBuilder()
                 .setVersion(answer.version())
                 .setNumber(answer.number())
+                .setExpiryMillis(answer.expiryMillis())
                 .setContext(ProtoValues.wrap(answer.context().encoded()));
         if (answer.object() != null) {
             write.setObject(ProtoValues.wrap(answer.object().encoded()));
@@ -590,7 +609,10 @@ final class PeerCodec {
                 ForwardedGet get = message.getGet();
                 yield new PeerReply.ForwardedGet(
                         Result.of(new GetAnswer(
-                                get.hasObject() ? object(get.getObject()) : null, report(message), get.getPartial())),
+                                get.hasObject() ? object(get.getObject()) : null,
+                                report(message),
+                                get.getPartial(),
+                                get.getTimeMillis())),
                         List.copyOf(get.getLineageList()));
             }
             case WRITE -> {
@@ -600,7 +622,8 @@ final class PeerCodec {
                         write.hasObject() ? object(write.getObject()) : null,
                         report(message),
                         write.getVersion(),
-                        write.getNumber())));
+                        write.getNumber(),
+                        write.getExpiryMillis())));
             }
             case FAILURE -> {
                 Failure failure = failure(message.getFailure());

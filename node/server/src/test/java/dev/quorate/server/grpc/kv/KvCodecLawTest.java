@@ -4,6 +4,7 @@ import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
@@ -11,6 +12,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.HybridClock;
@@ -21,6 +23,7 @@ import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.WriteOptions;
@@ -121,6 +124,26 @@ class KvCodecLawTest {
 
             assertThat(decoded).isEqualTo(Result.of(expected));
         });
+    }
+
+    @Test
+    void aTimeOfExpiryIsRoundedUpToAMillisecondAndCannotOverflow() {
+        Timestamp time =
+                Timestamp.newBuilder().setSeconds(7).setNanos(1_000_001).build();
+        Timestamp far = Timestamp.newBuilder().setSeconds(Long.MAX_VALUE).build();
+        KeptExpiry kept = KeptExpiry.newBuilder().setExpireTime(time).build();
+
+        assertThat(fixedExpiry(WriteOptions.newBuilder().setExpireTime(time))).isEqualTo(new FixedExpiry(7002, false));
+        assertThat(fixedExpiry(WriteOptions.newBuilder().setKeptExpiry(kept))).isEqualTo(new FixedExpiry(7002, true));
+        assertThat(fixedExpiry(WriteOptions.newBuilder().setExpireTime(far)))
+                .isEqualTo(new FixedExpiry(253_402_300_799_000L, false));
+        assertThat(fixedExpiry(WriteOptions.newBuilder().setExpireTime(time).setKeptExpiry(kept)))
+                .isEqualTo(Failure.Kind.REQUEST_INVALID);
+    }
+
+    private static Object fixedExpiry(WriteOptions.Builder options) {
+        return KvCodec.put(PutRequest.newBuilder().setOptions(options).build())
+                .<Object>match(ClientWrite::fixedExpiry, Failure::kind);
     }
 
     @Test

@@ -272,7 +272,7 @@ class PeerCodecLawTest {
                                 random.nextInt(5),
                                 anyMode(random),
                                 random.nextBoolean(),
-                                random.nextInt(1000),
+                                random.nextInt(10_000),
                                 anyLevel(random)),
                         random.nextInt(100));
             default -> {
@@ -294,6 +294,8 @@ class PeerCodecLawTest {
                                 random.nextBoolean(),
                                 kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
                                 kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
+                                random.nextInt(1000),
+                                random.nextBoolean(),
                                 random.nextBoolean(),
                                 kind == Sibling.Content.VALUE ? anyMutation(random) : null,
                                 anyLevel(random)),
@@ -424,20 +426,24 @@ class PeerCodecLawTest {
                         Duration.ofMillis(random.nextInt(10_000)));
             case 4 ->
                 new PeerReply.ForwardedGet(Result.of(new GetAnswer(
-                        random.nextInt(4) == 0 ? null : anyObject(random), anyReport(random), random.nextBoolean())));
+                        random.nextInt(4) == 0 ? null : anyObject(random),
+                        anyReport(random),
+                        random.nextBoolean(),
+                        random.nextLong())));
             default ->
                 new PeerReply.ForwardedWrite(Result.of(new WriteAnswer(
                         anyContext(random),
                         random.nextBoolean() ? null : anyObject(random),
                         anyReport(random),
                         random.nextLong(Long.MAX_VALUE),
+                        random.nextLong(),
                         random.nextLong())));
         };
     }
 
     private static Mutation anyMutation(Random random) {
         return switch (random.nextInt(4)) {
-            case 0 -> new Mutation.Increment(random.nextInt(3) * random.nextLong());
+            case 0 -> new Mutation.Increment(random.nextInt(3) * random.nextLong(), random.nextBoolean());
             case 1 -> new Mutation.SetUpdate(List.of(anyBytes(random, 0, 9), anyBytes(random, 0, 9)), List.of());
             case 2 -> new Mutation.SetUpdate(List.of(), List.of(anyBytes(random, 0, 9)));
             default -> null;

@@ -378,6 +378,8 @@ class PeerGrpcServiceTest {
                         false,
                         0,
                         0,
+                        0,
+                        false,
                         false,
                         null,
                         null),

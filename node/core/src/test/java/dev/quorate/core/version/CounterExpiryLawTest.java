@@ -1,0 +1,222 @@
+package dev.quorate.core.version;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Seeds;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Three replicas of a counter increment, reset, restart and merge old states while time passes. Each is compared with a model that keeps every increment
+ * by itself. An increment adds a bit of its own, so a value names the increments that count.
+ */
+class CounterExpiryLawTest {
+    private static final Key KEY = new Key(2, Bytes.utf8("k"));
+    private static final int NEVER = Sibling.NO_EXPIRY;
+    private static final int DAY = 86_400;
+
+    enum Mistake {
+        A_SHARE_THAT_COUNTS_IS_REUSED(new CounterRules() {
+            @Override
+            protected boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
+                return super.mayReuse(open, true, expirySeconds);
+            }
+        }),
+        A_SHARE_IS_REUSED_FOR_A_SHORTER_LIFE(new CounterRules() {
+            @Override
+            protected boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
+                return deleted && open.expires() && expirySeconds != NEVER;
+            }
+        }),
+        THE_DELETED_COPY_KEEPS_ITS_EXPIRY(new CounterRules() {
+            @Override
+            protected Tally extend(Tally deleted, Tally.Share reused, int expirySeconds) {
+                return deleted;
+            }
+        }),
+        LASTING_INCREMENTS_ARE_ADDED_AGAIN(new CounterRules() {
+            @Override
+            protected CounterState expire(CounterState state, CounterWrite write) {
+                Dot name = new Dot(new Actor(9, 9, 9), write.dot().sequence());
+                Tally.Share again = new Tally.Share(name, 1, state.value(), 1, write.expirySeconds());
+                return new CounterState(state.added().with(again), state.added());
+            }
+        });
+
+        final CounterRules rules;
+
+        Mistake(CounterRules rules) {
+            this.rules = rules;
+        }
+    }
+
+    /** A record, and the model: for each increment that it knows, the second from which that does not count. */
+    private record Known(StoredRecord record, Map<Long, Integer> ends) {}
+
+    private static final class Replicas {
+        private final CounterRules rules;
+        private final Known[] known = new Known[3];
+        private final int[] boots = new int[3];
+        private long sequence;
+        int now = 1000;
+
+        Replicas(CounterRules rules) {
+            this.rules = rules;
+        }
+
+        /** @param amount 0 only deletes */
+        void write(int at, boolean deletes, long amount, int expiry, boolean ensures) {
+            Map<Long, Integer> ends = new HashMap<>(known[at] == null ? Map.of() : known[at].ends);
+            ends.replaceAll((bit, end) -> deletes ? 0 : ensures && end == NEVER ? expiry : end);
+            int last = ends.values().stream().reduce(0, Math::max);
+            ends.put(amount, amount == 0 ? 0 : last > now ? last : expiry);
+            Dot dot = new Dot(new Actor(1, at + 1, boots[at]), ++sequence);
+            OptionalLong added = amount == 0 ? OptionalLong.empty() : OptionalLong.of(amount);
+            var write = new CounterRules.CounterWrite(deletes, added, dot, 1, expiry, ensures);
+            known[at] = new Known(rules.write(record(at), KEY, write, now), ends);
+        }
+
+        void merge(int at, Known other) {
+            StoredRecord held = record(at);
+            VersionedObject sent = VersionedObject.decode(other.record.object().encoded());
+            StoredRecord merged = held == null
+                    ? new StoredRecord(KEY, sent, null)
+                    : new StoredRecord(KEY, rules.merge(held.object(), sent), held.own());
+            Map<Long, Integer> ends = new HashMap<>(other.ends);
+            if (held != null) {
+                known[at].ends.forEach((bit, end) -> ends.merge(bit, end, Math::min));
+            }
+            known[at] = new Known(rules.toStore(held, merged, at + 1, now), ends);
+        }
+
+        void spread(int from) {
+            IntStream.range(0, 3).forEach(at -> merge(at, known[from]));
+        }
+
+        StoredRecord record(int at) {
+            return known[at] == null ? null : known[at].record;
+        }
+
+        CounterState state(int at) {
+            return CounterRules.stateOf(record(at), now);
+        }
+
+        boolean agreesWithModel(int at) {
+            Map<Long, Integer> living = new HashMap<>(known[at].ends);
+            living.values().removeIf(end -> end <= now);
+            return state(at).value() == living.keySet().stream().reduce(0L, Long::sum)
+                    && state(at).endSeconds() == living.values().stream().reduce(CounterState.ENDED, Math::max);
+        }
+    }
+
+    @Test
+    void everyIncrementCountsOnceUntilItIsDeletedOrExpires() {
+        Seeds.forEachSeed(
+                2000,
+                seed -> assertThat(firstWrongStep(new CounterRules(), seed)).isNegative());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theLawCatches(Mistake mistake) {
+        assertThat(IntStream.range(0, 2000).anyMatch(seed -> firstWrongStep(mistake.rules, seed) >= 0))
+                .isTrue();
+    }
+
+    /** -1 if all steps are right. */
+    private static int firstWrongStep(CounterRules rules, long seed) {
+        Random random = new Random(seed);
+        Replicas replicas = new Replicas(rules);
+        List<Known> earlier = new ArrayList<>();
+        for (int step = 0; step < 60; step++) {
+            int at = random.nextInt(3);
+            replicas.now += random.nextInt(4);
+            replicas.boots[at] += random.nextInt(20) / 19;
+            int expiry = random.nextInt(4) == 0 ? NEVER : replicas.now + 1 + random.nextInt(40);
+            switch (earlier.isEmpty() ? 0 : random.nextInt(8)) {
+                case 0, 1 -> replicas.write(at, false, 1L << step, expiry, expiry != NEVER && random.nextBoolean());
+                case 2, 3 -> replicas.write(at, true, 1L << step, expiry, false);
+                case 4 -> replicas.write(at, true, 0, NEVER, false);
+                default -> replicas.merge(at, earlier.get(random.nextInt(earlier.size())));
+            }
+            if (!replicas.agreesWithModel(at)) {
+                return step;
+            }
+            earlier.add(replicas.known[at]);
+        }
+        return -1;
+    }
+
+    @Test
+    void resetsWithOneTtlNeedTwoSharesOfANodeEvenIfEachMissesAnIncrement() {
+        assertThat(sharesAfterResets(minute -> 30 * DAY)).isLessThanOrEqualTo(6);
+    }
+
+    @Test
+    void resetsWithChangingTtlsKeepACounterSmall() {
+        Random random = new Random(1);
+        assertThat(sharesAfterResets(minute -> minute % 2 == 0 ? 30 * DAY : 10)).isLessThan(12);
+        assertThat(sharesAfterResets(minute -> 30 * DAY + random.nextInt(3600))).isLessThan(80);
+    }
+
+    /** Once a minute a node sets the counter to 1, while another one increments it. */
+    private static int sharesAfterResets(IntUnaryOperator ttl) {
+        Replicas replicas = new Replicas(new CounterRules());
+        for (int minute = 0; minute < 2 * CounterRules.MAX_SHARES; minute++) {
+            replicas.now += 60;
+            int expiry = replicas.now + ttl.applyAsInt(minute);
+            replicas.write(minute % 3, true, 1, expiry, false);
+            replicas.write((minute + 1) % 3, false, 2, expiry, false);
+            replicas.spread(minute % 3);
+            replicas.spread((minute + 1) % 3);
+            assertThat(replicas.state(0).value()).isEqualTo(3);
+        }
+        return replicas.state(0).added().shares().size();
+    }
+
+    @Test
+    void aShareThatReturnsAfterTheClockWasSetBackIsNotContinued() {
+        Replicas replicas = new Replicas(new CounterRules());
+        replicas.write(0, false, 1, 1100, false);
+        Known older = replicas.known[0];
+        replicas.write(0, false, 2, 1100, false);
+        replicas.spread(0);
+        replicas.now = 1200;
+        replicas.merge(0, older);
+        assertThat(replicas.record(0).object().counter()).isEqualTo(CounterState.EMPTY);
+
+        replicas.now = 1000;
+        replicas.merge(0, older);
+        replicas.write(0, false, 4, 1100, false);
+        replicas.merge(1, replicas.known[0]);
+
+        assertThat(replicas.state(1).value()).isEqualTo(7);
+    }
+
+    @Test
+    void aDeleteLeavesNothingScheduled() {
+        Replicas replicas = new Replicas(new CounterRules());
+        replicas.write(0, false, 1, NEVER, false);
+        replicas.write(0, false, 2, 1100, true);
+        Known scheduled = replicas.known[0];
+        assertThat(scheduled.record.object().siblings().get(0).value().hex())
+                .as("the second, and a tally of the first share")
+                .endsWith("0000" + "cc08" + "01" + "0101000101020100" + "00");
+
+        replicas.write(0, true, 0, NEVER, false);
+        replicas.merge(0, scheduled);
+
+        assertThat(replicas.state(0).scheduled()).isEmpty();
+    }
+}

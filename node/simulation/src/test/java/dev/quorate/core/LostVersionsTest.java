@@ -1,0 +1,60 @@
+package dev.quorate.core;
+
+import static dev.quorate.core.ConsensusWorld.A;
+import static dev.quorate.core.ConsensusWorld.B;
+import static dev.quorate.core.ConsensusWorld.C;
+import static dev.quorate.core.ConsensusWorld.D;
+import static dev.quorate.core.ConsensusWorld.E;
+import static dev.quorate.core.ConsensusWorld.KEY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeEntry;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A key whose latest state was lost with a majority of its disks goes on with higher versions. */
+class LostVersionsTest {
+    private final ConsensusWorld world = new ConsensusWorld(3, right -> right);
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void versionsRiseAfterTwoOwnersHaveGotNewDisks(boolean survivorKeepsItsTerm) {
+        world.makeRivals();
+        put(survivorKeepsItsTerm ? C : B);
+        world.park(ConsensusWorld.rounds(A, C).or(ConsensusWorld.rounds(B, C)));
+        put(A);
+        long lost = put(B);
+
+        world.dropParked();
+        world.node(B).kill();
+        replaceDisk(A);
+        replaceDisk(B);
+        world.pass(Duration.ofSeconds(40));
+
+        assertThat(put(C)).isGreaterThan(lost);
+    }
+
+    private void replaceDisk(int number) {
+        world.wipe(number);
+        NodeEntry former = world.node(C).core().whole().ring().state().node(new NodeId(number));
+        NodeEntry renewed = new NodeEntry(
+                former.placement(),
+                "new disk of " + number,
+                former.clientAddress(),
+                former.peerAddress(),
+                former.adminAddress(),
+                former.status());
+        world.change(edit -> edit.node(renewed), number, A, C, D, E);
+    }
+
+    private long put(int node) {
+        var written = world.router(node)
+                .write(ManualCluster.put(KEY, "holder", Bytes.EMPTY), ConsensusWorld.TIMEOUT)
+                .toCompletableFuture();
+        world.pass(Duration.ofSeconds(1));
+        return ClientCalls.answer(written).version();
+    }
+}
