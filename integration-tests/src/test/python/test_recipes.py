@@ -63,6 +63,11 @@ class RecipesTest(unittest.TestCase):
         self.assertTrue(recipes.allowed("bob", limit=1, window=1))
         self.eventually(lambda: recipes.allowed("bob", limit=1, window=1))
 
+    def test_a_late_refund_does_not_block_a_user_for_ever(self) -> None:
+        recipes.refund("carol")
+        self.assertEqual([recipes.retry_after("carol", limit=1, window=3600) for _ in range(2)], [None, None])
+        self.assertIn(recipes.retry_after("carol", limit=1, window=3600), range(3500, 3601))
+
     def test_one_process_builds_at_a_time(self) -> None:
         building = threading.Lock()
 

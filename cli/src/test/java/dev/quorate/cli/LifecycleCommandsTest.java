@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Expiry, conditions, and what operators see of level 3. */
 class LifecycleCommandsTest {
@@ -154,6 +155,8 @@ class LifecycleCommandsTest {
                 "put k v --ttl 500ms | --ttl must be whole seconds from 1s to 3650d, not 500ms",
                 "put k v --ttl 3651d | longer than 3650d",
                 "get k --touch 1500ms | --touch must be whole seconds",
+                "put k v --expires 2040-01-02 | ISO 8601 with a zone",
+                "put k v --expires 2040-01-02T03:04:05Z --keep-ttl | --expires excludes",
                 "put k v --if-current | --if-current needs --context",
                 "del k --if-current | --if-current needs --context",
                 "put k v --if-absent --if-current --context AAAA | exclude each other"
@@ -162,6 +165,16 @@ class LifecycleCommandsTest {
         Run run = kvctl(line);
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.err()).contains(message);
+        assertThat(node.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put k v --expires " + EXPIRY, "incr k --ttl 1s --ensure-ttl"})
+    void belowLevelEightNothingIsSentThatNodesWouldIgnore(String line) {
+        node.level = 7;
+        Run run = kvctl(line);
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.err()).contains("needs cluster level 8", "NOT_BUILT");
         assertThat(node.requests).isEmpty();
     }
 

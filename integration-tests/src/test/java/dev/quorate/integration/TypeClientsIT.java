@@ -2,6 +2,7 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.Bucket;
@@ -11,6 +12,8 @@ import dev.quorate.sdk.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +94,48 @@ final class TypeClientsIT {
                 JsonParser.parseString(second).getAsJsonObject().get("context").getAsString();
         assertThat(succeeds("del name --if-current -b linearizable --context " + context))
                 .isEqualTo("OK\n");
+    }
+
+    @Test
+    void anIncrementGivesANumberItsExpiryAndTellsIt() {
+        for (String type : List.of("linearizable", "counter")) {
+            assertThat(succeeds("incr refund --by -1 -o json -b " + type)).doesNotContain("expires");
+            exitsWith(2, "incr refund --ensure-ttl -b " + type);
+
+            JsonObject answer = json(succeeds("incr refund --by 3 --ttl 1h --ensure-ttl -o json -b " + type));
+
+            assertThat(answer.get("value").getAsString()).isEqualTo("2");
+            assertThat(lifeLeft(answer, answer)).isBetween(Duration.ofMinutes(59), Duration.ofSeconds(3601));
+            assertThat(succeeds("get refund --report -b " + type))
+                    .contains("expires " + answer.get("expires").getAsString());
+        }
+    }
+
+    @Test
+    void aLinearizableValueKeepsTheMillisecondsOfItsExpiry() {
+        Instant end = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusMillis(3_600_250);
+        succeeds("put exact first -b linearizable --expires " + end);
+        succeeds("put exact second --keep-ttl -b linearizable");
+        succeeds("put exact first -b latest --expires " + end);
+
+        assertThat(succeeds("scan --prefix exact -b linearizable")).isEqualTo("exact\tsecond\t" + end + "\n");
+        assertThat(succeeds("get exact --report -b latest")).contains("expires " + end.plusMillis(750));
+        JsonObject touched = json(succeeds("get exact --touch 7200500ms -o json -b linearizable"));
+        assertThat(lifeLeft(touched.getAsJsonArray("siblings").get(0).getAsJsonObject(), touched))
+                .isEqualTo(Duration.ofMillis(7_200_501));
+        succeeds("put exact third -b linearizable --expires 2001-01-01T00:00:00+01:00");
+        assertThat(exitsWith(4, "get exact -o json -b linearizable")).contains("\"time\":");
+        assertThat(exitsWith(2, "put exact v --ttl 500ms -b latest")).contains("whole seconds");
+    }
+
+    private static JsonObject json(String printed) {
+        return JsonParser.parseString(printed).getAsJsonObject();
+    }
+
+    private static Duration lifeLeft(JsonObject value, JsonObject answer) {
+        return Duration.between(
+                Instant.parse(answer.get("time").getAsString()),
+                Instant.parse(value.get("expires").getAsString()));
     }
 
     @Test

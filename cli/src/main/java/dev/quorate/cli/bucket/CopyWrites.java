@@ -120,7 +120,8 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
 
     private WriteOptions expiryOf(Sibling value, Instant now) {
         WriteOptions.Builder options = WriteOptions.newBuilder();
-        switch (expiry) {
+        // A linearizable bucket has no longest life, and would end a life that counts from a whole second too early.
+        switch (type == TypeName.linearizable ? Expiry.SAME_TIME : expiry) {
             case SAME_TIME -> Lifetimes.keep(List.of(value), now, options);
             case REMAINING_LIFE -> options.setExpireAfter(Lifetimes.remaining(value, now));
         }

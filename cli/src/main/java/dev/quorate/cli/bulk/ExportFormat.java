@@ -2,6 +2,7 @@ package dev.quorate.cli.bulk;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.quorate.cli.bucket.CopyTarget;
 import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.key.Key;
@@ -97,8 +98,9 @@ final class ExportFormat {
     }
 
     private static String expiry(Sibling sibling) {
+        Timestamp end = sibling.getExpireTime();
         return sibling.hasExpireTime()
-                ? Instant.ofEpochSecond(sibling.getExpireTime().getSeconds()).toString()
+                ? Instant.ofEpochSecond(end.getSeconds(), end.getNanos()).toString()
                 : "";
     }
 }

@@ -34,6 +34,9 @@ public final class Levels {
     /** Sorted runs, and the change feed. */
     static final int RUNS_AND_CHANGES = 7;
 
+    /** Expiries with milliseconds, a time of expiry for a put, and an expiry for a number that has none. */
+    private static final int EXACT_EXPIRY = 8;
+
     private Levels() {}
 
     static int of(GetClusterResponse cluster) {
@@ -99,6 +102,11 @@ public final class Levels {
 
     public static void requireRunsAndChanges(Topology topology, String feature) {
         require(RUNS_AND_CHANGES, topology, feature);
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireExactExpiry(Topology topology, String feature) {
+        require(EXACT_EXPIRY, topology, feature);
     }
 
     private static void require(int level, Topology topology, String feature) {

@@ -1,7 +1,6 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -72,13 +71,13 @@ public final class GetCommand extends KeyCommand {
         GetRequest.Builder request =
                 GetRequest.newBuilder().setBucket(bucket()).setKey(key.bytes()).setOptions(quorum.options());
         if (touch != null) {
-            request.setTouch(Lifetimes.of("--touch", touch));
+            request.setTouch(Lifetimes.ofValue(touch));
         }
         GetResponse response;
         boolean severalItems;
         try (ClusterConnection cluster = connect()) {
             if (touch != null) {
-                Levels.requireLifecycle(cluster.topology(), "--touch");
+                Lifetimes.requireKept("--touch", touch, cluster.topology(), bucket());
             }
             response = read(cluster, request.build());
             severalItems = response.getSiblingsCount() > 1

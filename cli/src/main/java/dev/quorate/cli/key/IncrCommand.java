@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.IncrementRequest;
@@ -17,11 +18,13 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Needs a bucket of the type counter or linearizable. An absent key counts as 0. Only in a linearizable"
-                    + " bucket is the result exact; a counter prints what one node knows.",
+                    + " bucket is the result exact; a counter prints what one node knows. --report and -o json also give the"
+                    + " key's expiry.",
             "",
             "Examples:",
             "  kvctl incr home --bucket views",
-            "  kvctl incr stock --by -2 --bucket names"
+            "  kvctl incr stock --by -2 --bucket names",
+            "  kvctl incr calls/alice --ttl 1m --ensure-ttl --bucket limits"
         })
 public final class IncrCommand extends MutationCommand {
     @Option(names = "--by", paramLabel = "NUMBER", description = "The amount, which may be negative. Default: 1.")
@@ -33,6 +36,17 @@ public final class IncrCommand extends MutationCommand {
             description = "If this creates the key, let it expire after this time. Default: the bucket's.")
     private @Nullable Duration ttl;
 
+    @Option(
+            names = "--ensure-ttl",
+            description = "Also give that expiry to a number that has none. A number that has an expiry keeps it.")
+    private boolean ensureTtl;
+
+    @Override
+    @Nullable
+    Duration ttl() {
+        return ttl;
+    }
+
     @Override
     protected ExitCode run() {
         Key key = key(argument);
@@ -40,9 +54,13 @@ public final class IncrCommand extends MutationCommand {
                 .setBucket(bucket())
                 .setKey(key.bytes())
                 .setAmount(amount)
-                .setOptions(writeOptions(ttl))
+                .setEnsureExpiry(ensureTtl)
+                .setOptions(writeOptions())
                 .build();
         try (ClusterConnection cluster = connect()) {
+            if (ensureTtl) {
+                Levels.requireExactExpiry(cluster.topology(), "--ensure-ttl");
+            }
             IncrementResponse response = send(cluster, stubs -> stubs.kv().increment(request));
             String number = Long.toString(response.getValue());
             JsonObject json = key.json(bucket());
@@ -50,7 +68,17 @@ public final class IncrCommand extends MutationCommand {
             if (response.getVersion() != 0) {
                 json.addProperty("version", Long.toString(response.getVersion()));
             }
-            return printAnswer(number, json, response.getReport());
+            if (response.hasExpireTime()) {
+                json.addProperty("expires", Siblings.text(response.getExpireTime()));
+            }
+            if (response.hasTime()) {
+                json.addProperty("time", Siblings.text(response.getTime()));
+            }
+            ExitCode printed = printAnswer(number, json, response.getReport());
+            if (reports() && response.hasExpireTime()) {
+                say("expires " + Siblings.text(response.getExpireTime()));
+            }
+            return printed;
         }
     }
 }

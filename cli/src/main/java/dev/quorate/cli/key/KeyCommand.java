@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 /** What commands on keys share. */
 abstract class KeyCommand extends KvctlCommand {
     static final String TTL =
-            "Let the value expire after this time, 1s to 3650d, for example 30m. Default: the bucket's.";
+            "Let the value expire after this time, 1s to 3650d, for example 30m. A linearizable bucket also takes"
+                    + " milliseconds. Default: the bucket's.";
 
     static final String KEEP_TTL =
             "Read the key first, and let the new value expire when the present one does, or never if"
@@ -88,6 +89,9 @@ abstract class KeyCommand extends KvctlCommand {
         json.add("siblings", Json.array(siblings, Siblings::json));
         if (response.getPartial()) {
             json.addProperty("partial", true);
+        }
+        if (response.hasTime()) {
+            json.addProperty("time", Siblings.text(response.getTime()));
         }
         json.addProperty("context", ContextToken.text(response.getContext()));
         json.add("report", Reports.json(response.getReport()));

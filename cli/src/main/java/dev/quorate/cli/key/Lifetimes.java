@@ -1,16 +1,20 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.Duration;
+import com.google.protobuf.Timestamp;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** The times after which values expire, between the command line and the API. Nodes count them in seconds. */
+/** The times after which values expire, between the command line and the API. Nodes count them in seconds, and in linearizable buckets in milliseconds. */
 public final class Lifetimes {
     private static final long MINUTE_SECONDS = 60;
     private static final long HOUR_SECONDS = 60 * MINUTE_SECONDS;
@@ -26,6 +30,27 @@ public final class Lifetimes {
                     + DurationConverter.text(lifetime) + "; nothing was written");
         }
         return Duration.newBuilder().setSeconds(lifetime.toSeconds()).build();
+    }
+
+    /** The life of a value, which may have milliseconds. Check it with {@link #requireKept} before it is sent. */
+    static Duration ofValue(java.time.Duration lifetime) {
+        return Duration.newBuilder()
+                .setSeconds(lifetime.toSeconds())
+                .setNanos(lifetime.toNanosPart())
+                .build();
+    }
+
+    /** Refuses a life that the cluster would ignore, or would round up to seconds. */
+    static void requireKept(String option, java.time.Duration lifetime, Topology topology, String bucket) {
+        if (lifetime.toNanosPart() != 0) {
+            if (BucketTypes.of(topology, bucket) != BucketType.BUCKET_TYPE_LINEARIZABLE) {
+                throw CommandFailure.usage(
+                        option + " must be whole seconds from 1s to 3650d, not " + DurationConverter.text(lifetime)
+                                + ", unless the bucket is linearizable; nothing was written");
+            }
+            Levels.requireExactExpiry(topology, option + " with milliseconds");
+        }
+        Levels.requireLifecycle(topology, option);
     }
 
     /** Gives a put the expiry of the value that lives longest. Without a value among the siblings, the options stay as they are. */
@@ -46,15 +71,16 @@ public final class Lifetimes {
         }
     }
 
-    /** Since the epoch; the largest long for a value that does not expire. */
+    /** Since the epoch and rounded up; the largest long for a value that does not expire. */
     public static long endSeconds(Sibling sibling) {
-        return sibling.hasExpireTime() ? sibling.getExpireTime().getSeconds() : Long.MAX_VALUE;
+        Timestamp end = sibling.getExpireTime();
+        return sibling.hasExpireTime() ? end.getSeconds() + (end.getNanos() == 0 ? 0 : 1) : Long.MAX_VALUE;
     }
 
     /** What is left to a value that expires, by the clock of this machine; at least the second that nodes require. */
     public static Duration remaining(Sibling sibling, Instant now) {
         // Nodes round the present time up to a second before they add a lifetime.
-        long seconds = sibling.getExpireTime().getSeconds() - now.getEpochSecond() - (now.getNano() == 0 ? 0 : 1);
+        long seconds = endSeconds(sibling) - now.getEpochSecond() - (now.getNano() == 0 ? 0 : 1);
         return Duration.newBuilder()
                 .setSeconds(Math.max(1, Math.min(LONGEST_SECONDS, seconds)))
                 .build();

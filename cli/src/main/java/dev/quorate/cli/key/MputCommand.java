@@ -1,7 +1,6 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
@@ -76,7 +75,7 @@ public final class MputCommand extends KeyCommand {
     protected ExitCode run() {
         WriteOptions.Builder writing = quorum.options();
         if (ttl != null) {
-            writing.setExpireAfter(Lifetimes.of("--ttl", ttl));
+            writing.setExpireAfter(Lifetimes.ofValue(ttl));
         }
         List<Item> items = new ArrayList<>();
         for (String assignment : assignments) {
@@ -93,7 +92,7 @@ public final class MputCommand extends KeyCommand {
         }
         try (ClusterConnection cluster = connect()) {
             if (ttl != null) {
-                Levels.requireLifecycle(cluster.topology(), "--ttl");
+                Lifetimes.requireKept("--ttl", ttl, cluster.topology(), bucket());
             }
             write(cluster, keepTtl ? keepExpiries(cluster, items, writing.build()) : items);
         }

@@ -5,6 +5,7 @@ import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.Report;
+import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,25 @@ abstract class MutationCommand extends KeyCommand {
     @Option(names = "--report", description = "Print on standard error which nodes stored the write.")
     private boolean report;
 
-    final WriteOptions.Builder writeOptions(@Nullable Duration ttl) {
-        return ttl == null ? quorum.options() : quorum.options().setExpireAfter(Lifetimes.of("--ttl", ttl));
+    final WriteOptions.Builder writeOptions() {
+        Duration ttl = ttl();
+        return ttl == null ? quorum.options() : quorum.options().setExpireAfter(Lifetimes.ofValue(ttl));
+    }
+
+    /** Null without the option. */
+    abstract @Nullable Duration ttl();
+
+    final boolean reports() {
+        return report && !options().json();
     }
 
     final <A> A send(ClusterConnection cluster, ClusterConnection.Call<A> write) {
-        Levels.requireTypes(cluster.topology(), spec().qualifiedName());
+        Topology topology = cluster.topology();
+        Levels.requireTypes(topology, spec().qualifiedName());
+        Duration ttl = ttl();
+        if (ttl != null) {
+            Lifetimes.requireKept("--ttl", ttl, topology, bucket());
+        }
         return WriteCommand.written(cluster, write);
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -11,6 +12,8 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -74,6 +77,14 @@ public final class PutCommand extends WriteCommand {
     @Option(names = "--keep-ttl", description = KeyCommand.KEEP_TTL)
     private boolean keepTtl;
 
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            description =
+                    "Let the value expire at this time, in ISO 8601 with a zone, for example 2030-01-01T00:00:00Z."
+                            + " After a time that has passed, the key has no value.")
+    private @Nullable String expires;
+
     @Override
     protected ExitCode run() {
         CommandFailure.require(
@@ -83,7 +94,12 @@ public final class PutCommand extends WriteCommand {
         requireContext(ifCurrent, seen);
         WriteOptions.Builder writing = writeOptions().setIfAbsent(ifAbsent).setIfCurrent(ifCurrent);
         if (ttl != null) {
-            writing.setExpireAfter(Lifetimes.of("--ttl", ttl));
+            writing.setExpireAfter(Lifetimes.ofValue(ttl));
+        }
+        if (expires != null) {
+            CommandFailure.require(
+                    ttl == null && !keepTtl, "--expires excludes --ttl and --keep-ttl; nothing was written");
+            writing.setExpireTime(timeOf(expires));
         }
         PutRequest.Builder request = PutRequest.newBuilder()
                 .setBucket(bucket())
@@ -92,8 +108,14 @@ public final class PutCommand extends WriteCommand {
                 .setContext(seen)
                 .setOptions(writing);
         try (ClusterConnection cluster = connect()) {
-            if (ifCurrent || ttl != null) {
-                Levels.requireLifecycle(cluster.topology(), ifCurrent ? "--if-current" : "--ttl");
+            if (ifCurrent) {
+                Levels.requireLifecycle(cluster.topology(), "--if-current");
+            }
+            if (ttl != null) {
+                Lifetimes.requireKept("--ttl", ttl, cluster.topology(), bucket());
+            }
+            if (expires != null) {
+                Levels.requireExactExpiry(cluster.topology(), "--expires");
             }
             if (keepTtl && !ifAbsent) {
                 keepExpiry(cluster, request);
@@ -102,6 +124,20 @@ public final class PutCommand extends WriteCommand {
             return (ifAbsent || ifCurrent) && answer.version() == 0
                     ? printConditional(key, answer, "this one is its sibling now")
                     : printWritten(key, answer);
+        }
+    }
+
+    private static Timestamp timeOf(String text) {
+        try {
+            Instant time = OffsetDateTime.parse(text).toInstant();
+            return Timestamp.newBuilder()
+                    .setSeconds(time.getEpochSecond())
+                    .setNanos(time.getNano())
+                    .build();
+        } catch (DateTimeParseException malformed) {
+            throw CommandFailure.usage(
+                    "--expires takes a time in ISO 8601 with a zone, such as 2030-01-01T00:00:00Z, not '" + text
+                            + "'; nothing was written");
         }
     }
 

@@ -53,7 +53,13 @@ abstract class SetChangeCommand extends MutationCommand {
 
         @Override
         UpdateSetRequest.Builder change(List<ByteString> items) {
-            return UpdateSetRequest.newBuilder().addAllAdd(items).setOptions(writeOptions(ttl));
+            return UpdateSetRequest.newBuilder().addAllAdd(items).setOptions(writeOptions());
+        }
+
+        @Override
+        @Nullable
+        Duration ttl() {
+            return ttl;
         }
     }
 
@@ -64,7 +70,13 @@ abstract class SetChangeCommand extends MutationCommand {
     static final class Remove extends SetChangeCommand {
         @Override
         UpdateSetRequest.Builder change(List<ByteString> items) {
-            return UpdateSetRequest.newBuilder().addAllRemove(items).setOptions(writeOptions(null));
+            return UpdateSetRequest.newBuilder().addAllRemove(items).setOptions(writeOptions());
+        }
+
+        @Override
+        @Nullable
+        Duration ttl() {
+            return null;
         }
     }
 }

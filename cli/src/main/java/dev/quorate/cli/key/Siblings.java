@@ -69,7 +69,7 @@ final class Siblings {
         return json;
     }
 
-    private static String text(Timestamp time) {
+    static String text(Timestamp time) {
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
                 .truncatedTo(ChronoUnit.MILLIS)
                 .toString();
