@@ -71,6 +71,21 @@ class DevCommandsTest {
     }
 
     @Test
+    void aRunWhoseNodeDoesNotStartRunsNothingAndLeavesNothing() throws IOException {
+        nodeIs("echo 'disk on fire'; exit 1");
+        Path temporary = Files.createDirectory(folder.resolve("tmp"));
+        Map<String, String> variables = Map.of("KVCTL_HOME", folder.toString(), "TMPDIR", "tmp");
+
+        Run run = Run.of(folder, variables, "", "dev", "run", "--", "touch", temporary + "/ran");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err())
+                .contains("disk on fire", "the command was not run")
+                .doesNotContain("dev up");
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
     void statusKeepsTheColumnsThatScriptsRead() throws IOException {
         upWithNodesThatEnd("--nodes", "1");
         assertThat(kvctl("dev", "status").out()).containsPattern("NODE +STATE +PID +CLIENTS +MEMORY +LOG\n");

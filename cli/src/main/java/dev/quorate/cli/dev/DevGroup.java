@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             DevUpCommand.class,
+            DevRunCommand.class,
             DevStatusCommand.class,
             DevAddCommand.class,
             DevRemoveCommand.class,

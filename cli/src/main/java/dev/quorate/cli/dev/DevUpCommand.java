@@ -5,7 +5,7 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.autoscale.SettingsOptions;
 import dev.quorate.cli.autoscale.TimingOptions;
-import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.bucket.BucketSpec;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
@@ -20,6 +20,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  kvctl dev up",
-            "  kvctl dev up --bucket carts --bucket sessions",
+            "  kvctl dev up --bucket carts:set --bucket sessions:latest,ttl=30m",
             "  kvctl dev up --secure",
             "  kvctl dev up --autoscale --most 6 --capacity 1000",
             "  kvctl dev up --nodes 5 --dir /tmp/five",
@@ -53,6 +54,9 @@ import picocli.CommandLine.Option;
             "  kvctl dev up --clusters east,west   then: kvctl put a b --cluster east"
         })
 public final class DevUpCommand extends DevCommand {
+    static final String BUCKET = "A bucket besides 'default': its name, which may be followed by a type and by settings"
+            + " of 'kvctl bucket set', as in prices:latest,ttl=1h,changes=1d. Repeat it for more buckets.";
+
     private static final int DEFAULT_NODES = 3;
     private static final int MOST_CLUSTERS = 8;
     private static final int DEFAULT_MOST = 6;
@@ -63,12 +67,13 @@ public final class DevUpCommand extends DevCommand {
     @Option(names = "--nodes", paramLabel = "NUMBER", description = "Number of nodes of a new cluster. Default: 3.")
     private @Nullable Integer nodes;
 
-    @Option(
-            names = "--bucket",
-            paramLabel = "NAME",
-            description = "Create a new cluster with this bucket besides 'default'. Repeat it for more buckets."
-                    + " To add one later: kvctl bucket create.")
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = BUCKET)
+    private List<String> bucketWords = List.of();
+
+    /** The names of the buckets without a type or settings, which the configuration files of a new cluster hold. */
     private List<String> buckets = List.of();
+
+    private List<Bucket> typedBuckets = List.of();
 
     @Option(
             names = "--heap",
@@ -119,7 +124,7 @@ public final class DevUpCommand extends DevCommand {
             throw CommandFailure.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
         checkHeap(heap);
-        buckets.forEach(BucketChanges::checkName);
+        readBuckets();
         checkNames();
         checkScaling();
         warnOfIgnoredVariables();
@@ -139,6 +144,18 @@ public final class DevUpCommand extends DevCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    private void readBuckets() {
+        List<Bucket> all = BucketSpec.parseAll(bucketWords);
+        buckets = all.stream().filter(BucketSpec::isPlain).map(Bucket::getName).toList();
+        typedBuckets =
+                all.stream().filter(bucket -> !BucketSpec.isPlain(bucket)).toList();
+        if (!typedBuckets.isEmpty() && (!names.isEmpty() || linked().isPresent())) {
+            throw CommandFailure.usage(
+                    "for linked clusters, --bucket takes only a name",
+                    "add the bucket to each cluster afterwards: kvctl bucket create NAME --type TYPE --cluster CLUSTER");
+        }
     }
 
     private void requireAuthority() throws IOException {
@@ -311,6 +328,12 @@ public final class DevUpCommand extends DevCommand {
             try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
                 RingBuckets.require(admin.topology(), buckets, folder);
             }
+        }
+        if (!typedBuckets.isEmpty()) {
+            RingBuckets.create(
+                    () -> admin(cluster, cluster.file().nodes()),
+                    typedBuckets,
+                    found == null ? patience : Duration.ZERO);
         }
         if (!options().json()) {
             print(table(cluster));

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 
 /**
@@ -19,6 +20,11 @@ final class FreePorts {
     private static final int FIRST = 7400;
     private static final int FIRST_PROXIED = 8400;
     private static final int FIRST_BETWEEN_CLUSTERS = 10_400;
+    private static final int FIRST_TEMPORARY = 10_600;
+    private static final int TEMPORARY_STARTS = 300;
+    /** Three ports, and that of the page. */
+    private static final int TEMPORARY_STEP = 4;
+
     private static final int STEP = 10;
     private static final int END_EXCLUSIVE = 32_000;
 
@@ -27,6 +33,13 @@ final class FreePorts {
     /** @return for each node, the first of three consecutive free ports */
     static List<Integer> triples(int nodes) {
         return triples(nodes, FreePorts::free);
+    }
+
+    /** Away from the ports of clusters that are only stopped, and from a random start, so that commands which begin together rarely take the same. */
+    static List<Integer> temporaryTriples(int nodes) {
+        int first =
+                FIRST_TEMPORARY + TEMPORARY_STEP * ThreadLocalRandom.current().nextInt(TEMPORARY_STARTS);
+        return find(nodes, first, TEMPORARY_STEP, port -> free(port) && free(port + 1) && free(port + 2));
     }
 
     /** @param taken ports of nodes that may be down now */

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -52,6 +53,7 @@ public final class LocalCluster implements ProxiedNetwork {
     /** A developer waits for a local node, so it starts without a warm-up. */
     private Map<String, String> variant = Map.of("QUORATE_WARM_UP", "0s");
 
+    private LongConsumer launched = pid -> {};
     private boolean attached;
     private ClusterFile cluster;
 
@@ -103,8 +105,32 @@ public final class LocalCluster implements ProxiedNetwork {
             Path launcher,
             Consumer<String> progress)
             throws IOException {
+        return create(folder, shape, FreePorts.triples(shape.nodes()), configuration, launcher, progress);
+    }
+
+    /**
+     * A cluster for one command, which reports no progress.
+     *
+     * @param launched receives the id of each process that this object starts
+     */
+    static LocalCluster temporary(ClusterFolder folder, Shape shape, Path launcher, LongConsumer launched)
+            throws IOException {
+        List<Integer> ports = FreePorts.temporaryTriples(shape.nodes());
+        LocalCluster cluster =
+                create(folder, shape, ports, NodeConfiguration.single(shape.buckets()), launcher, line -> {});
+        cluster.launched = launched;
+        return cluster;
+    }
+
+    private static LocalCluster create(
+            ClusterFolder folder,
+            Shape shape,
+            List<Integer> ports,
+            NodeConfiguration configuration,
+            Path launcher,
+            Consumer<String> progress)
+            throws IOException {
         int nodes = shape.nodes();
-        List<Integer> ports = FreePorts.triples(nodes);
         List<ClusterFile.Node> members = IntStream.range(0, nodes)
                 .mapToObj(i -> new ClusterFile.Node(
                         i + 1, ports.get(i), ports.get(i) + 1, ports.get(i) + 2, shape.heap(), null))
@@ -301,7 +327,9 @@ public final class LocalCluster implements ProxiedNetwork {
     private void startProxy() throws IOException, InterruptedException {
         ClusterFile.Proxy proxy = cluster.proxy().orElse(null);
         if (proxy != null && !proxy.alive()) {
-            cluster = cluster.with(proxy.with(new LinkProxy(folder).start()));
+            ProcessIdentity process = new LinkProxy(folder).start();
+            launched.accept(process.pid());
+            cluster = cluster.with(proxy.with(process));
             folder.write(cluster);
         }
     }
@@ -364,6 +392,7 @@ public final class LocalCluster implements ProxiedNetwork {
                 folder.configuration(node).toString());
         return node.with(
                 DetachedProcess.launchRecorded(command, !attached, folder.nodeFolder(node), withHeap, log, process -> {
+                    launched.accept(process.pid());
                     cluster = cluster.with(node.with(process));
                     folder.write(cluster);
                 }));
@@ -405,6 +434,17 @@ public final class LocalCluster implements ProxiedNetwork {
         ProcessIdentity process = requireProcess(node);
         faultsOf(node).endPauses();
         DetachedProcess.signal("CONT", process);
+    }
+
+    /** For a cluster whose data is deleted next. It is quicker than a stop in good order. */
+    void killAll() throws IOException, InterruptedException {
+        for (ClusterFile.Node node : cluster.nodes()) {
+            ProcessIdentity process = node.process();
+            if (process != null) {
+                DetachedProcess.signal("KILL", process);
+            }
+        }
+        stopAll();
     }
 
     public void stopAll() throws IOException, InterruptedException {

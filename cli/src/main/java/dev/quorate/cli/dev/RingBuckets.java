@@ -5,13 +5,19 @@ import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.kv.v1.Topology;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The buckets of local clusters that run. Their configuration files have only those of the founding, including any that were dropped. */
 final class RingBuckets {
+    private static final Duration CONFIRMATION_PATIENCE = Duration.ofSeconds(30);
+
     private RingBuckets() {}
 
     static void require(Topology topology, List<String> names, ClusterFolder folder) {
@@ -21,6 +27,36 @@ final class RingBuckets {
                         "the cluster in " + folder.root() + " runs, but has no bucket " + name,
                         (Levels.allowLifecycle(topology) ? "add it: " : "run 'kvctl cluster upgrade', then: ")
                                 + "kvctl bucket create " + name);
+            }
+        }
+    }
+
+    /**
+     * Returns when all reachable nodes know the buckets.
+     *
+     * @param patience for nodes that have not yet learnt of a level that was just raised
+     */
+    static void create(Supplier<AdminConnection> connect, List<Bucket> buckets, Duration patience)
+            throws InterruptedException {
+        List<Bucket> created = new ArrayList<>();
+        // A connection keeps the level that it has seen first, so each attempt has its own.
+        Retries.within(patience, () -> {
+            try (AdminConnection admin = connect.get()) {
+                Levels.requireTypes(admin.topology(), "--bucket with a type or settings");
+                while (created.size() < buckets.size()) {
+                    created.add(BucketChanges.create(admin, buckets.get(created.size())));
+                }
+            }
+        });
+        try (AdminConnection admin = connect.get()) {
+            for (Bucket bucket : created) {
+                List<String> late = BucketChanges.awaitNodes(admin, bucket, CONFIRMATION_PATIENCE);
+                if (!late.isEmpty()) {
+                    throw new CommandFailure(
+                            ExitCode.DEADLINE,
+                            String.join(", ", late) + " did not confirm the bucket " + bucket.getName(),
+                            "see 'kvctl dev status'");
+                }
             }
         }
     }

@@ -479,6 +479,11 @@ public final class ClusterFolder {
         }
     }
 
+    /** For a temporary folder, in which the user keeps nothing. */
+    public void removeAll() throws IOException {
+        removeTree(root);
+    }
+
     private static void removeTree(Path top) throws IOException {
         if (!Files.exists(top)) {
             return;
