@@ -56,6 +56,13 @@ final class SessionsExampleIT {
     }
 
     @Test
+    void theSchedulerExamplePassesTheSameLinters() throws Exception {
+        String checks = "PATH=$PWD/venv/bin:$PATH; cache=$PWD/.mypy_cache; cd \"$REPOSITORY/examples/scheduler\";"
+                + " ruff check --no-cache; ruff format --no-cache --check; mypy --cache-dir \"$cache\"";
+        assertThat(Sdk.succeed(checks, work, example()).said()).contains("no issues found in 4 source files");
+    }
+
+    @Test
     void everyLogoutEndsItsSessionAndNoPageSeesAConflict() throws Exception {
         try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));
                 SessionsShop shop = new SessionsShop(example(), cluster)) {
