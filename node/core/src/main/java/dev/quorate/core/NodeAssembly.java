@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
@@ -22,6 +23,7 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             List<NodeEnvironment> environments,
             SafetyRules rules,
             RegisterRules registerRules,
+            ClockRules clockRules,
             UnaryOperator<NodeServices> seenAs) {
         List<ShardRange> ranges = ShardRange.divide(config.genesis().table(), environments.size());
         List<EventLoop> eventLoops =
@@ -41,7 +43,8 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
                 loops.get(Loops.FIRST),
                 ofWhole,
                 rules,
-                registerRules);
+                registerRules,
+                clockRules);
 
         List<Shard> shards = new ArrayList<>();
         for (ShardRange range : ranges) {
@@ -53,6 +56,10 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, rules, ports));
         }
         shards.forEach(ofWhole::add);
+        for (ShardRange range : ranges) {
+            Loops ways = loops.get(range.loop());
+            contexts.get(range.loop()).time().pollsBy(() -> ways.send(Loops.FIRST, whole.timekeeper()::poll));
+        }
         List<FitnessMonitor> monitors = shards.stream().map(Shard::monitor).toList();
         ranges.forEach(range -> monitors.get(range.loop()).connect(loops.get(range.loop()), monitors));
 

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.ShardRange;
@@ -30,7 +31,13 @@ public final class NodeCore {
 
     /** @param loops at most as many as the first ring has slots */
     public NodeCore(NodeConfig config, List<NodeEnvironment> loops, SafetyRules rules, RegisterRules registerRules) {
-        this(config, NodeAssembly.of(config, loops, rules, registerRules, UnaryOperator.identity()));
+        this(config, loops, rules, registerRules, rules.clocks());
+    }
+
+    /** @param clockRules by which the node finds the time, in place of those in {@code rules} */
+    public NodeCore(
+            NodeConfig config, List<NodeEnvironment> loops, SafetyRules rules, RegisterRules registerRules, ClockRules clockRules) {
+        this(config, NodeAssembly.of(config, loops, rules, registerRules, clockRules, UnaryOperator.identity()));
     }
 
     NodeCore(NodeConfig config, NodeAssembly parts) {
@@ -67,21 +74,21 @@ public final class NodeCore {
     }
 
     /**
-     * Asks a majority of the voters whether the ring has changed while this node was down, then begins to serve
-     * (rules.md A18). Call it once the node has loaded and can reach its peers. It does not wait for the voters for
+     * Asks a majority of the voters whether the ring has changed while this node was down (rules.md A18), and the members
+     * for the time (clocks.md Z2). Then it begins to serve. Call it once the node has loaded and can reach its peers. It does not wait for the voters for
      * ever: they are needed to change the ring, not to use it, and requests with a later row are not answered from an
      * earlier one.
      */
     public CompletionStage<Void> serve() {
         CompletableFuture<Void> serving = new CompletableFuture<>();
-        if (ringPatience.isZero()) {
+        Runnable pollClocks = () -> whole().timekeeper().start(() -> {
             whole().serve();
             serving.complete(null);
+        });
+        if (ringPatience.isZero()) {
+            pollClocks.run();
         } else {
-            whole().topology().readFromVoters(ringPatience, heard -> {
-                whole().serve();
-                serving.complete(null);
-            });
+            whole().topology().readFromVoters(ringPatience, heard -> pollClocks.run());
         }
         return serving;
     }

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -65,6 +66,6 @@ public record NodeEnvironment(
         DeadlineWheel timers = new DeadlineWheel(clock, loop);
         metrics.gauge("deadlines_kept", "Pending timeouts", timers::size);
         PeerCalls peers = new PeerCalls(transport, timers, clock, metrics);
-        return new NodeContext(self, new CurrentRing(first), storage, peers, clock, loop, timers, random, metrics);
+        return new NodeContext(self, new CurrentRing(first), storage, peers, new ClusterClock(clock, metrics), loop, timers, random, metrics);
     }
 }

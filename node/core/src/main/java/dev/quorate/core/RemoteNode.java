@@ -87,6 +87,12 @@ final class RemoteNode implements NodeServices, BootSource, PeerCalls.Verdicts {
     }
 
     @Override
+    public void restartFeeds(Duration timeout, Consumer<Boolean> committed) {
+        Consumer<Boolean> here = loops.answerFrom(Loops.FIRST, committed);
+        loops.send(Loops.FIRST, () -> whole.restartFeeds(timeout, here));
+    }
+
+    @Override
     public boolean mayHaveForgottenReports() {
         return facts.forgetful();
     }

@@ -261,7 +261,7 @@ public final class Router {
             // it would refuse all hints as expired.
             long hybridTime = shard.replica().hybridClock().last();
             loops.back(loop, () -> {
-                        own.replica().hybridClock().startAt(hybridTime);
+                        own.replica().hybridClock().catchUpWith(hybridTime);
                         answer.accept(Shard.readsValues(request) ? own.unlessExhausted(reply) : reply);
                     })
                     .run();

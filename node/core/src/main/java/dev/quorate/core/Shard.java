@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.runtime.ClusterClock;
+import java.util.function.BiConsumer;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.ChangeCoordinator;
 import dev.quorate.core.coordination.Coordinator;
@@ -195,6 +197,13 @@ public final class Shard {
         return erasure;
     }
 
+    void setClock(ClusterClock.TimeSetting setting) {
+        node.time().set(setting);
+        if (state != NodeState.STARTING) {
+            feeds.checkClock();
+        }
+    }
+
     void useBoot(long boot) {
         mint.use(boot);
     }
@@ -277,24 +286,24 @@ public final class Shard {
 
     /** @param timeout null for the default; shortened to the maximum */
     CompletionStage<Result<ClientAnswer>> get(ClientGet get, @Nullable Duration timeout) {
-        return admitted(done -> coordinator.get(get, bounded(timeout), done));
+        return admitted(timeout, (left, done) -> coordinator.get(get, left, done));
     }
 
     /** @param timeout null for the default; shortened to the maximum */
     CompletionStage<Result<ClientAnswer>> write(ClientWrite write, @Nullable Duration timeout) {
-        return admitted(done -> {
-            clockMark.keepAhead();
-            coordinator.write(write, bounded(timeout), done);
+        return admitted(timeout, (left, done) -> {
+            prepareStamps();
+            coordinator.write(write, left, done);
         });
     }
 
     CompletionStage<Result<ClientScan.ScanAnswer>> scan(ClientScan scan, OwnNode own, @Nullable Duration timeout) {
-        return admitted(done -> coordinator.scan(scan, own, bounded(timeout), done));
+        return admitted(timeout, (left, done) -> coordinator.scan(scan, own, left, done));
     }
 
     CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
             ClientChanges request, OwnNode own, @Nullable Duration timeout) {
-        return admitted(done -> changes.read(request, own, bounded(timeout), done));
+        return admitted(timeout, (left, done) -> changes.read(request, own, left, done));
     }
 
     ChangePages changePages() {
@@ -311,6 +320,18 @@ public final class Shard {
             // A node that is not in the ring, or takes this one for a member, has to ask for the ring.
             boolean stale = state != NodeState.STARTING && request instanceof PeerRequest.Keyed;
             answer.accept(new PeerReply.Refused(stale ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY));
+            return;
+        }
+        if (node.time().isCurrent()) {
+            answerPeer(from, request, timeout, answer);
+        } else {
+            afterPoll(bounded(timeout), left -> answerPeer(from, request, left, answer));
+        }
+    }
+
+    private void answerPeer(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+        if (state == NodeState.OLD_COPY || request instanceof PeerRequest.ScanPage && !node.time().isKnown()) {
+            answer.accept(PeerReply.Refused.NOT_READY);
             return;
         }
         if (linkReceiver.onPeerRequest(request, timeout, answer)
@@ -349,7 +370,7 @@ public final class Shard {
         Consumer<PeerReply> teller = reads ? reply -> answer.accept(unlessExhausted(reply)) : answer;
         boolean coordinates = request instanceof PeerRequest.ForwardGet || request instanceof PeerRequest.ForwardWrite;
         if (!coordinates) {
-            clockMark.keepAhead();
+            prepareStamps();
             coordinator.onPeerRequest(from, keyed, bounded(timeout), teller);
             return;
         }
@@ -359,8 +380,22 @@ public final class Shard {
                     state == NodeState.READY ? PeerReply.Refusal.OVERLOADED : PeerReply.Refusal.NOT_READY));
             return;
         }
-        clockMark.keepAhead();
+        prepareStamps();
         count(teller, counted -> coordinator.onPeerRequest(from, keyed, bounded(timeout), counted));
+    }
+
+    private void prepareStamps() {
+        feeds.checkClock();
+        // A mark from an unconfirmed clock would outlast this process.
+        if (node.time().isKnown()) {
+            clockMark.keepAhead();
+        }
+    }
+
+    /** The time is in doubt, which one round trip to the other members usually ends. The work receives what is left of its timeout. */
+    private void afterPoll(Duration timeout, Consumer<Duration> work) {
+        long deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        node.time().afterPoll(() -> work.accept(node.timeUntil(deadlineNanos)));
     }
 
     static boolean readsValues(PeerRequest request) {
@@ -374,7 +409,7 @@ public final class Shard {
                 : PeerReply.Refused.OVERLOADED;
     }
 
-    private <A> CompletionStage<Result<A>> admitted(Consumer<Consumer<Result<A>>> operation) {
+    private <A> CompletionStage<Result<A>> admitted(@Nullable Duration timeout, BiConsumer<Duration, Consumer<Result<A>>> operation) {
         CompletableFuture<Result<A>> stage = new CompletableFuture<>();
         monitor.called();
         Failure refused = refusal();
@@ -382,7 +417,13 @@ public final class Shard {
             stage.complete(Result.failed(refused));
             return stage;
         }
-        count(stage::complete, operation);
+        this.<Result<A>>count(stage::complete, done -> {
+            if (node.time().isCurrent()) {
+                operation.accept(bounded(timeout), done);
+            } else {
+                afterPoll(bounded(timeout), left -> operation.accept(left, done));
+            }
+        });
         return stage;
     }
 

@@ -1,5 +1,8 @@
 package dev.quorate.core;
 
+import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.membership.Timekeeper;
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
 import dev.quorate.core.model.Check;
@@ -40,7 +43,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * All that concerns a node as a whole: gossip, the ring, its boot number, and the limit for moves. Its shards get the results as values. Confined to the first
+ * All that concerns a node as a whole: gossip, the time, the ring, its boot number, and the limit for moves. Its shards get the results as values. Confined to the first
  * event loop.
  */
 public final class WholeNode implements NodeServices {
@@ -56,6 +59,7 @@ public final class WholeNode implements NodeServices {
     private final Shards shards;
     private final BootRenewal boots;
     private final Membership membership;
+    private final Timekeeper timekeeper;
     private final Topology topology;
     private final RingChores chores;
     private final DamageRepair damage;
@@ -79,7 +83,8 @@ public final class WholeNode implements NodeServices {
             Loops loops,
             Shards shards,
             SafetyRules safety,
-            RegisterRules registerRules) {
+            RegisterRules registerRules,
+            ClockRules clockRules) {
         this.node = node;
         this.loops = loops;
         this.shards = shards;
@@ -91,6 +96,8 @@ public final class WholeNode implements NodeServices {
         this.membership = new Membership(
                 node, config.membership(), boots, safety::declaresDown, new Announcer(), environment.members());
         node.peers().consult(membership);
+        this.timekeeper = new Timekeeper(
+                node, clockRules, setting -> shards.tell(shard -> shard.setClock(setting)), environment.members());
         this.lifecycle = config.lifecycle();
         this.topology = new Topology(node, config.buckets(), registerRules);
         topology.onOldCopy(floor -> withdraw());
@@ -136,6 +143,15 @@ public final class WholeNode implements NodeServices {
 
     public Membership membership() {
         return membership;
+    }
+
+    public Timekeeper timekeeper() {
+        return timekeeper;
+    }
+
+    /** The cluster's time. */
+    public Clock clock() {
+        return node.clock();
     }
 
     /** The latest ring that this node has on its disk. */
@@ -306,6 +322,12 @@ public final class WholeNode implements NodeServices {
     @Override
     public void report(MoveReport report, Consumer<MoveReport.ReportOutcome> done) {
         topology.submit(report, done);
+    }
+
+    @Override
+    public void restartFeeds(Duration timeout, Consumer<Boolean> committed) {
+        topology.restartFeeds(
+                bucket -> true, timeout, outcome -> committed.accept(outcome instanceof ChangeOutcome.Committed));
     }
 
     @Override

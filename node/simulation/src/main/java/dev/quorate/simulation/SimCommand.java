@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.plan.MixedPlans;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Command;
             SimCommand.OfTypes.class,
             SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class,
-            SimCommand.OfLimping.class
+            SimCommand.OfLimping.class,
+            SimCommand.OfMixed.class
         },
         sortOptions = false,
         description = {
@@ -202,6 +204,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return LimpingPlans.plan(seed, mostLoops, new ClientRules());
+        }
+    }
+
+    /** {@code kvctl sim mixed}. */
+    @Command(
+            name = "mixed",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters in which features meet: wrong clocks, growth, links, damage, older copies, upgrades, types and feeds.")
+    static final class OfMixed extends SweepCommand {
+        OfMixed() {
+            super("sim mixed", List.of("changes_", "clock_", "sim_", "tombstones_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return MixedPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return MixedPlans.plan(seed, mostLoops);
         }
     }
 

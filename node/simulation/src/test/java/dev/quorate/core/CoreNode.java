@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.simulation.world.OwnClocks;
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeServices;
@@ -39,6 +41,9 @@ public abstract class CoreNode extends TestNode {
 
     /** If set, its next process has these rules in place of all others. */
     SafetyRules plantedRules;
+
+    /** By which its next process finds the time. Most tests are about the rules that bear clocks which differ. */
+    ClockRules clockRules = new OwnClocks();
 
     private final RingState firstRing;
     private final TransferRules transferRules;
@@ -87,6 +92,7 @@ public abstract class CoreNode extends TestNode {
                         List.of(ports),
                         plantedRules == null ? rules : plantedRules,
                         VOTERS_THAT_NEED_NOT_BE_REMINDED,
+                        clockRules,
                         this::register));
         core.whole().ring().onChange((before, now) -> ring = now);
         started = core.start().toCompletableFuture();

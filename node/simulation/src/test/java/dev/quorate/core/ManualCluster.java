@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -80,6 +81,22 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                 @Override
                 public void readRing(Duration timeout, Consumer<Long> then) {
                     then.accept(committed.version().packed());
+                }
+
+                @Override
+                public void restartFeeds(Duration timeout, Consumer<Boolean> done) {
+                    if (!registerDown) {
+                        BucketCatalog catalog = committed.buckets();
+                        for (Bucket bucket : catalog.buckets()) {
+                            if (bucket.feed().isOn()) {
+                                catalog = catalog.with(bucket.withFeed(bucket.feed().restartedAfter(committed.version())));
+                            }
+                        }
+                        BucketCatalog restarted = catalog;
+                        commit(edit -> edit.buckets(restarted));
+                        nodes().stream().filter(Node::isUp).forEach(Node::learnRing);
+                    }
+                    done.accept(!registerDown);
                 }
 
                 @Override

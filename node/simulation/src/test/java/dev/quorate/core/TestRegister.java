@@ -48,6 +48,11 @@ abstract class TestRegister implements NodeServices {
     }
 
     @Override
+    public void restartFeeds(Duration timeout, Consumer<Boolean> committed) {
+        whole.restartFeeds(timeout, committed);
+    }
+
+    @Override
     public long ringOf(NodeId node) {
         return whole.ringOf(node);
     }

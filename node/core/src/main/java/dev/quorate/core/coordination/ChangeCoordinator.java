@@ -162,6 +162,9 @@ public final class ChangeCoordinator {
         }
 
         private Bucket checkedBucket() throws RefusedException {
+            if (!node.time().isKnown()) {
+                throw new RefusedException(local.clockGate().failure());
+            }
             if (cursor != null && cursor.ring() > node.asOf()) {
                 throw new RefusedException(Failure.of(Failure.Kind.NODE_STARTING)
                         .with("node", node.self())
@@ -174,7 +177,7 @@ public final class ChangeCoordinator {
             }
             if (cursor != null && cursor.sinceRing() != feed.sinceRing()) {
                 throw new RefusedException(cursorExpired(
-                        "the feed was turned off, or its bucket lost keys or was dropped, after the cursor was made"));
+                        "the feed was turned off, its bucket lost keys or was dropped, or the cluster's time went back, after the cursor was made"));
             }
             int nowSeconds = local.nowSeconds();
             if (cursor != null && local.rules().changes().isTooOld(cursor.horizonSeconds(), feed, nowSeconds)) {

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.replica.ClockGate;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Bytes;
@@ -49,6 +50,7 @@ public final class Coordinator {
     private final NodeContext node;
     private final Ownership ownership;
     private final ClientGate gate;
+    private final ClockGate clockGate;
     private final ReplicaSide replicaSide;
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
@@ -75,6 +77,7 @@ public final class Coordinator {
         this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
+        this.clockGate = local.clockGate();
         this.replicaSide = replicaSide;
         this.compression = compression;
         AnswerSize sizes = new AnswerSize(local.config(), compression);
@@ -106,11 +109,14 @@ public final class Coordinator {
         }
         Key key = command.key();
         KeyHash hash = local.keyspace().hash(key);
-        if (refusesForeign(hash, done)) {
+        if (refusesForeign(hash, done) || refusesUntimed(clockGate.refuses(command), done)) {
             return;
         }
-        Consumer<Result<GetAnswer>> answer = result ->
-                done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
+        Consumer<Result<GetAnswer>> answer = result -> done.accept(result.match(
+                answered -> clockGate.refuses(answered.object())
+                        ? Result.<ClientAnswer>failed(clockGate.failure())
+                        : gate.answer(key, hash, answered),
+                Result::<ClientAnswer>failed));
         List<NodeId> owners = ownership.owners(key, hash);
         if (registers.serves(key)) {
             registers.get(command, hash, timeout, answer);
@@ -145,7 +151,9 @@ public final class Coordinator {
 
     /** @param own a scan crosses the ranges of all shards */
     public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ClientScan.ScanAnswer>> done) {
-        scans.scan(scan, own, timeout, done);
+        if (!refusesUntimed(!node.time().isKnown(), done)) {
+            scans.scan(scan, own, timeout, done);
+        }
     }
 
     /** Creates the coordinator of change feeds, which reads keys as this one does. */
@@ -162,6 +170,13 @@ public final class Coordinator {
                     .with("cause", "an event loop is behind with the buckets")));
         }
         return foreign;
+    }
+
+    private <A> boolean refusesUntimed(boolean lacksTime, Consumer<Result<A>> done) {
+        if (lacksTime) {
+            done.accept(Result.failed(clockGate.failure()));
+        }
+        return lacksTime;
     }
 
     /** Nothing was done, for a reason that applies to all owners. */
@@ -184,7 +199,7 @@ public final class Coordinator {
             done.accept(Result.failed(refused.failure()));
             return;
         }
-        if (refusesForeign(hash, done)) {
+        if (refusesForeign(hash, done) || refusesUntimed(clockGate.refuses(command), done)) {
             return;
         }
         Key key = command.key();
@@ -354,7 +369,11 @@ public final class Coordinator {
     }
 
     private void carryOut(PeerRequest.Keyed request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
-        if (request instanceof PeerRequest.Replicate replicate) {
+        if (request instanceof PeerRequest.ForwardGet get && clockGate.refuses(get.command())
+                || request instanceof PeerRequest.ForwardWrite write && clockGate.refuses(write.command())
+                || request instanceof PeerRequest.Vote && clockGate.refuses(request.key())) {
+            answer.accept(PeerReply.Refused.NOT_READY);
+        } else if (request instanceof PeerRequest.Replicate replicate) {
             replicaSide.replicate(replicate, hash, answer);
         } else if (request instanceof PeerRequest.Read read) {
             replicaSide.read(read, hash, answer);

@@ -375,6 +375,15 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
     }
 
+    /** A key may hold a value from a clock that was far ahead. A client that picks the latest sibling must still get the later write. */
+    private static long latestTimeIn(@Nullable StoredRecord held) {
+        long latest = 0;
+        for (Sibling sibling : held == null ? List.<Sibling>of() : held.object().siblings()) {
+            latest = Math.max(latest, sibling.hybridTime());
+        }
+        return latest;
+    }
+
     private void putSibling(@Nullable StoredRecord held, CausalContext effective) {
         Dot dot = coordinator.mint.mint();
         StoredRecord record = local.rules()
@@ -384,7 +393,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                         key,
                         effective,
                         dot,
-                        local.hybridClock().next(),
+                        local.hybridClock().nextAfter(latestTimeIn(held)),
                         command.kind(),
                         command.value(),
                         local.nowSeconds());

@@ -134,7 +134,8 @@ public final class FitnessMonitor {
 
     /** The answer to a peer's ping. */
     public PeerReply.Pong pong() {
-        return timer == null ? PeerReply.Pong.INSTANCE : new PeerReply.Pong(ofOtherLoops.worstNanos(delays.nanos()));
+        long delayNanos = timer == null ? PeerReply.Pong.NO_DELAY : ofOtherLoops.worstNanos(delays.nanos());
+        return new PeerReply.Pong(delayNanos, node.time().reading());
     }
 
     /** The peers that this loop pings regularly. */

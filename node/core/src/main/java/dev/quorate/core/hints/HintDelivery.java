@@ -258,7 +258,7 @@ public final class HintDelivery {
             if (target.ownsOtherSlots || local.ownership().isLeaving()) {
                 // Some of them may be for slots that have other owners now, which need not wait for this node.
                 begin(owner, target, HintPass.Purpose.GIVE_UP);
-            } else if (backlog.sinceHybridTime() < oldest) {
+            } else if (backlog.sinceHybridTime() < oldest && node.time().isAgreed()) {
                 giveUp(owner, target, nowNanos);
             }
             return;

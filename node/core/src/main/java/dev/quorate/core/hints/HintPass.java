@@ -426,7 +426,7 @@ final class HintPass {
     }
 
     private long oldest() {
-        return local.hybridClock().last() - HybridClock.ofMillis(config.window().toMillis());
+        return local.node().time().isAgreed() ? local.hybridClock().last() - HybridClock.ofMillis(config.window().toMillis()) : 0;
     }
 
     /** Stores the record without the hint, or removes it if it was kept only for that hint. */

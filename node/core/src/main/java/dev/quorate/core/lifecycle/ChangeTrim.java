@@ -1,5 +1,6 @@
 package dev.quorate.core.lifecycle;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
@@ -38,6 +39,8 @@ final class ChangeTrim {
     /** Between two pages, unless the log is full. */
     private static final Duration PAUSE = Duration.ofMillis(2);
 
+    private static final long HIGHEST_STAMP = Long.MAX_VALUE - 1;
+
     private final LocalReplica local;
     private final NodeContext node;
     private final ChangeTable table;
@@ -48,6 +51,8 @@ final class ChangeTrim {
     // The size of the log when the disk became full.
     private long fullDiskBytes = Long.MAX_VALUE;
     private boolean running;
+    // Runs when the whole log has been removed; null unless that is wanted.
+    private @Nullable Runnable whenWiped;
     // The present pass goes up to this stamp. The size is that of the entries up to there.
     private long passEnd;
     private long passBytes;
@@ -89,6 +94,40 @@ final class ChangeTrim {
         }
     }
 
+    /** Removes all entries, also those with stamps in the future, beginning with the next pass. A later call takes the place of this one. */
+    void wipe(Runnable then) {
+        whenWiped = then;
+    }
+
+    private void wipe(List<Integer> buckets, long after, Runnable then) {
+        if (buckets.isEmpty()) {
+            emptyTo.clear();
+            running = false;
+            if (whenWiped == then) {
+                whenWiped = null;
+                then.run();
+            }
+            return;
+        }
+        int bucketId = buckets.get(0);
+        Watched.whenComplete(table.page(bucketId, after, HIGHEST_STAMP), node.loop(), (page, failure) -> {
+            if (page == null || !mayWrite()) {
+                running = false;
+                return;
+            }
+            WriteBatch batch = new WriteBatch();
+            table.removeDamaged(batch, bucketId, page);
+            page.entries().forEach(entry -> table.remove(batch, entry));
+            table.forgetTrimming(bucketId);
+            table.saveTrimmed(batch);
+            node.commitWithoutWaiting(batch);
+
+            boolean ended = page.coveredTo() == HIGHEST_STAMP;
+            List<Integer> left = buckets.subList(ended ? 1 : 0, buckets.size());
+            node.loop().after(PAUSE, () -> wipe(left, ended ? 0 : page.coveredTo(), then));
+        });
+    }
+
     private boolean mayWrite() {
         return node.storage().refusal(Storage.WriteKind.REPLICA_MERGE) == null;
     }
@@ -105,6 +144,10 @@ final class ChangeTrim {
     }
 
     private void step() {
+        if (whenWiped != null) {
+            wipe(table.buckets(), 0, whenWiped);
+            return;
+        }
         List<Integer> oldestFirst = table.buckets().stream()
                 .filter(id -> emptyTo(id) < passEnd)
                 .sorted(Comparator.comparingLong(this::emptyTo))

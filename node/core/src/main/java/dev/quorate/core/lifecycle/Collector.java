@@ -125,6 +125,10 @@ public final class Collector {
 
     /** While no run can succeed, a walk continues where the last one ended: what waits may grow for weeks, and is not read again and again. */
     private void walk() {
+        if (!node.time().isAgreed()) {
+            walkLater();
+            return;
+        }
         boolean backsOff = walksUntilNextRun > 0;
         walksUntilNextRun = Math.max(0, walksUntilNextRun - 1);
         boolean gathers = !backsOff

@@ -17,6 +17,7 @@ public final class FeedUpkeep {
     private final ChangeTrim trim;
     private final ExpiryWalk expiries;
     private final FeedBackfill backfill;
+    private final ClockRewind rewind;
     private boolean ticking;
 
     public FeedUpkeep(LocalReplica local, BackgroundThrottle throttle) {
@@ -25,6 +26,7 @@ public final class FeedUpkeep {
         this.trim = new ChangeTrim(local);
         this.expiries = new ExpiryWalk(local, throttle);
         this.backfill = new FeedBackfill(local, throttle);
+        this.rewind = new ClockRewind(local, trim, throttle);
     }
 
     public static void divide(ShardEntries entries) {
@@ -34,7 +36,13 @@ public final class FeedUpkeep {
 
     public void start() {
         node.ring().onChange((before, now) -> beginIfNeeded());
+        rewind.start();
         beginIfNeeded();
+    }
+
+    /** Winds the hybrid clock back if it is far ahead. That is done here, also without a feed, because the change log depends on its order. */
+    public void checkClock() {
+        rewind.check();
     }
 
     private void beginIfNeeded() {
@@ -47,8 +55,13 @@ public final class FeedUpkeep {
 
     private void tick() {
         node.timers().after(INTERVAL, this::tick);
-        trim.tick();
-        expiries.tick();
-        backfill.tick();
+        if (node.time().isKnown()) {
+            rewind.check();
+            // Whatever is removed or logged by this time needs a repair if the time goes back.
+            var unused = log.nowSeconds();
+            trim.tick();
+            expiries.tick();
+            backfill.tick();
+        }
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason why nothing is sent, or why the comparison does not end; else empty
  * @param roundTrip null until it is measured
+ * @param clockOffset by which the other cluster's time is ahead of this one's; null until it is measured
  * @param skippedBuckets by name
  */
 public record LinkStatus(
@@ -22,6 +23,7 @@ public record LinkStatus(
         Condition condition,
         String reason,
         @Nullable Duration roundTrip,
+        @Nullable Duration clockOffset,
         List<SkippedBucket> skippedBuckets,
         UserComparison users,
         Sending sending,
@@ -41,6 +43,7 @@ public record LinkStatus(
                 worse.condition,
                 worse.reason,
                 roundTrip == null ? other.roundTrip : roundTrip,
+                clockOffset == null ? other.clockOffset : clockOffset,
                 skippedBuckets,
                 users,
                 sending.plus(other.sending),

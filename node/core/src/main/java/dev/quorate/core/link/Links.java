@@ -76,6 +76,14 @@ public final class Links {
                         .filter(link -> link.remote.users().isBehind())
                         .count());
         metrics.gauge(
+                "link_clock_offset_millis",
+                "Largest difference to the time of a linked cluster",
+                () -> links.values().stream()
+                        .flatMap(link -> Stream.ofNullable(link.remote.clockOffset()))
+                        .mapToLong(offset -> offset.abs().toMillis())
+                        .max()
+                        .orElse(0));
+        metrics.gauge(
                 "links_down",
                 "Links that send nothing",
                 () -> links.values().stream()

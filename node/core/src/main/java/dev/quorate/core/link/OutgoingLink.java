@@ -80,6 +80,7 @@ final class OutgoingLink {
                 condition,
                 reason,
                 remote.roundTrip(),
+                remote.clockOffset(),
                 remote.skippedBuckets(),
                 remote.users(),
                 sender.status(),

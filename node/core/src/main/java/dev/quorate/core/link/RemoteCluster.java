@@ -1,5 +1,6 @@
 package dev.quorate.core.link;
 
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ClusterCatalog;
@@ -34,6 +35,7 @@ final class RemoteCluster {
     private boolean removed;
 
     private @Nullable Duration roundTrip;
+    private @Nullable Duration clockOffset;
     private long pingAtNanos;
 
     /** Calls that succeeded minus those that failed, since the last judgement. */
@@ -124,11 +126,27 @@ final class RemoteCluster {
         if (nowNanos - pingAtNanos >= 0) {
             pingAtNanos = nowNanos + context.config().settle().toNanos();
             call(PeerRequest.Ping.INSTANCE, reply -> {
-                if (reply instanceof PeerReply.Pong) {
+                if (reply instanceof PeerReply.Pong pong) {
                     roundTrip = Duration.ofNanos(node.clock().nanos() - nowNanos);
+                    clockOffset = offsetOf(pong.clocks(), roundTrip);
                 }
             });
         }
+    }
+
+    /** The other node has read its clock during the round trip. Only what that cannot explain counts, so a slow line shows no offset. */
+    private @Nullable Duration offsetOf(ClusterClock.@Nullable ClockReading theirs, Duration trip) {
+        if (theirs == null) {
+            return null;
+        }
+        long leastMillis = theirs.clusterMillis() - node.clock().wallMillis();
+        return Duration.ofMillis(Math.max(leastMillis, Math.min(0, leastMillis + trip.toMillis())));
+    }
+
+    /** By how much the time of that cluster is ahead of this one's; null until it is measured. */
+    @Nullable
+    Duration clockOffset() {
+        return clockOffset;
     }
 
     /** The node at the other end may answer, and yet be cut off from its own cluster, and so have an old ring. */

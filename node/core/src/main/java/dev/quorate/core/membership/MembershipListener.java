@@ -23,4 +23,10 @@ public interface MembershipListener {
 
     /** Follows {@link #rolledBack} unless the disk is new. The node recovers its slots. */
     default void foundOldCopy(long own, long known) {}
+
+    /** The node's trust in its time has changed, it has set its wall clock aside or uses it again, or the clocks have begun to disagree. */
+    default void clockJudged(ClockStatus before, ClockStatus now) {}
+
+    /** The cluster's time has moved by this much against the monotonic clock; back if it is negative. */
+    default void timeMoved(long millis) {}
 }

@@ -1,5 +1,6 @@
 package dev.quorate.core.node;
 
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerCalls;
@@ -29,14 +30,19 @@ public record NodeContext(
         CurrentRing ring,
         Storage storage,
         PeerCalls peers,
-        Clock clock,
+        ClusterClock time,
         EventLoop loop,
         DeadlineWheel timers,
         RandomSource random,
         Metrics metrics) {
 
     public NodeContext with(Storage view) {
-        return new NodeContext(self, ring, view, peers, clock, loop, timers, random, metrics);
+        return new NodeContext(self, ring, view, peers, time, loop, timers, random, metrics);
+    }
+
+    /** The cluster's time, for all that does not ask how far it can be relied on. */
+    public Clock clock() {
+        return time;
     }
 
     public SlotTable table() {
@@ -73,7 +79,7 @@ public record NodeContext(
 
     /** Zero once the deadline has passed. */
     public Duration timeUntil(long deadlineNanos) {
-        return Duration.ofNanos(Math.max(0, deadlineNanos - clock.nanos()));
+        return Duration.ofNanos(Math.max(0, deadlineNanos - time.nanos()));
     }
 
     /** Commits a batch whose loss the next start makes up for. A failed log ends the process, so no failure needs handling. */

@@ -29,6 +29,9 @@ public interface NodeServices {
     /** Requests a change of the ring. The ring itself tells whether it was committed; the outcome only tells whether to ask again. */
     void report(MoveReport report, Consumer<MoveReport.ReportOutcome> done);
 
+    /** Makes the cursors of all change feeds expire. This shard has adopted that ring when {@code committed} receives true. */
+    void restartFeeds(Duration timeout, Consumer<Boolean> committed);
+
     /** Whether this node, before it lost its disk, may have made a report that it does not know any more. */
     boolean mayHaveForgottenReports();
 

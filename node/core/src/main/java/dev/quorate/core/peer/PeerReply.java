@@ -1,5 +1,6 @@
 package dev.quorate.core.peer;
 
+import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -149,12 +150,13 @@ public sealed interface PeerReply {
      * To {@link PeerRequest.Ping} and {@link PeerRequest.GossipDelta}.
      *
      * @param delayNanos by which the disk, pauses or the network slow the answering loop down
+     * @param clocks only in the answer to a ping; null from an earlier release
      */
-    record Pong(long delayNanos) implements PeerReply {
+    record Pong(long delayNanos, @Nullable ClockReading clocks) implements PeerReply {
         /** From a node that does not serve yet, or is of an earlier release. */
         public static final long NO_DELAY = -1;
 
-        public static final Pong INSTANCE = new Pong(NO_DELAY);
+        public static final Pong INSTANCE = new Pong(NO_DELAY, null);
     }
 
     /** To {@link PeerRequest.CompareRoots}: the slots that differ, ascending. */

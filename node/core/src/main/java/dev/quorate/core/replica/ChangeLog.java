@@ -24,6 +24,9 @@ public final class ChangeLog {
     /** The age of a record that has not changed since its feed was turned on. */
     private static final int LONG_AGO = 1;
 
+    /** If the time goes back by at most this much, the feeds only wait for it to catch up. */
+    private static final int LONGEST_STANDSTILL_SECONDS = 10;
+
     private final LocalReplica local;
     private final NodeContext node;
     private final Lifetimes lifetimes;
@@ -34,6 +37,7 @@ public final class ChangeLog {
     private final LoggedKeys loggedKeys = new LoggedKeys();
     private final Metrics.Counter logged;
     private int loggedKeysSinceSeconds;
+    private boolean suspended;
     private Runnable onGrowth = () -> {};
 
     ChangeLog(LocalReplica local) {
@@ -78,10 +82,36 @@ public final class ChangeLog {
         onGrowth = listener;
     }
 
+    /** The second by which feeds judge expiry. It stands still while the time is a little behind it, since an expiry is logged only once (clocks.md Z5). */
+    public int nowSeconds() {
+        return local.clockMark().advanceFeeds(node.time().isKnown() ? lifetimes.nowSeconds() : LONG_AGO);
+    }
+
+    private int longestStandstillSeconds() {
+        return Math.min(LONGEST_STANDSTILL_SECONDS, lifetimes.marginSeconds());
+    }
+
+    /** Whether the feeds have gone by a time that is too far ahead of the present one to wait for it. */
+    public boolean isAhead() {
+        int feedSeconds = local.clockMark().feedSeconds();
+        return feedSeconds != 0 && feedSeconds - longestStandstillSeconds() > lifetimes.nowSeconds();
+    }
+
+    /** While the log is suspended, it takes entries but serves no pages. */
+    public void suspend(boolean suspends) {
+        suspended = suspends;
+        loggedKeys.clear();
+    }
+
+    /** Whether a page may end at that stamp. One from a time that has been taken back would put the reader ahead of all entries to come. */
+    boolean servesUpTo(long stamp) {
+        return node.time().isKnown() && !suspended && !isAhead() && !clock.isFarAhead(stamp);
+    }
+
     /** A record as a scan gets it. A coordinator with a slower clock must not show a value whose expiry was logged before the consumer's cursor (X11). */
     VersionedObject toScan(StoredRecord record) {
         boolean hides = feedOf(record).isOn() && rules.ownersJudgeExpiryInScans() && !Ballots.areIn(record.object());
-        return hides ? Lifetimes.shownAt(record.object(), lifetimes.nowSeconds()) : record.object();
+        return hides ? Lifetimes.shownAt(record.object(), nowSeconds()) : record.object();
     }
 
     /** A record as an exchange sends it. */
@@ -112,7 +142,8 @@ public final class ChangeLog {
         if (!digestChanged || !rules.isChange(held, record)) {
             return held == null || record.changedSeconds() != 0 ? record : record.changedAt(held.changedSeconds());
         }
-        int nowSeconds = lifetimes.nowSeconds();
+        int nowSeconds = nowSeconds();
+        local.clockMark().coverFeedsIn(batch, 0);
         int copiedSeconds = held == null ? record.changedSeconds() : 0;
         if (copiedSeconds == 0) {
             logChange(batch, hash, record, nowSeconds);
@@ -130,7 +161,8 @@ public final class ChangeLog {
 
     /** Logs a record that stays as it is, and commits the batch. Call it inside an update of the key. */
     public void logAgain(WriteBatch batch, KeyHash hash, StoredRecord held) {
-        StoredRecord dated = held.changedAt(lifetimes.nowSeconds());
+        StoredRecord dated = held.changedAt(nowSeconds());
+        local.clockMark().coverFeedsIn(batch, 0);
         logChange(batch, hash, dated, dated.changedSeconds());
         expiries.add(batch, nextExpiry(dated), hash);
         var unused = local.records().commit(hash, held, dated, batch);
@@ -171,6 +203,8 @@ public final class ChangeLog {
         }
         WriteBatch batch = new WriteBatch();
         local.clockMark().coverIn(batch);
+        local.clockMark().advanceFeeds(lifetimes.nowSeconds());
+        local.clockMark().coverFeedsIn(batch, longestStandstillSeconds());
         if (!batch.changes().isEmpty()) {
             node.commitWithoutWaiting(batch);
         }

@@ -68,7 +68,7 @@ public final class ChangePages {
 
     /** @param end of the node's log; {@code answer} is called exactly once */
     public void read(PeerRequest.ChangePage request, LogPosition end, Consumer<PeerReply> answer) {
-        if (end.logId() == 0 || !hasFeed(request) || !mayWrite()) {
+        if (end.logId() == 0 || !hasFeed(request) || !mayWrite() || !log.servesUpTo(end.stamp())) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
         }
@@ -111,7 +111,7 @@ public final class ChangePages {
         void scan(int scansLeft) {
             Watched.whenComplete(
                     log.table().page(request.bucketId(), coveredTo, end.stamp()), node.loop(), (page, failure) -> {
-                        if (page == null || !hasFeed(request)) {
+                        if (page == null || !hasFeed(request) || !log.servesUpTo(end.stamp())) {
                             answer.accept(PeerReply.Refused.NOT_READY);
                         } else if (!page.damaged().isEmpty()
                                 || rules.isTrimmed(start, log.table().trimmedTo(request.bucketId()))) {
@@ -204,7 +204,7 @@ public final class ChangePages {
                     new LogPosition(end.logId(), last),
                     last == end.stamp(),
                     ring == node.asOf() ? ring : 0,
-                    local.nowSeconds());
+                    log.nowSeconds());
             if (rules.pageWaitsForDisk()) {
                 Watched.whenComplete(
                         node.storage().barrier(),

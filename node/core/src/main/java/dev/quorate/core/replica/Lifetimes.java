@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When values expire and records end. The wall clock decides: the hybrid clock never goes back, so one that was once ahead would end everything early.
+ * When values expire and records end. The cluster's time decides: the hybrid clock may be a minute ahead of it, and would end everything early.
  * Passing an expiry changes no record. Confined to the event loop.
  */
 public final class Lifetimes {
@@ -201,6 +201,7 @@ public final class Lifetimes {
         }
         long pastEnds = rules.pastEndsSeconds(bucket, object);
         return pastEnds != Sibling.NO_EXPIRY
+                && node.time().isAgreed()
                 && hasEnded(object)
                 && nowSeconds() > pastEnds + config.grace().toSeconds() + endedKeptSeconds(bucket.feed());
     }
@@ -276,6 +277,7 @@ public final class Lifetimes {
                 bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : rules.pastEndsSeconds(bucket, record.object());
         long kept = bucket == null ? 0 : endedKeptSeconds(bucket.feed());
         long due = Math.max(end, Math.max(pastEnds, lastEventSeconds(record)) + kept);
-        return (int) Math.min(Math.max(due, nowSeconds()), DueTable.NEVER - 1);
+        // An unconfirmed clock could put the reminder off for years.
+        return (int) Math.min(Math.max(due, node.time().isAgreed() ? nowSeconds() : 1), DueTable.NEVER - 1);
     }
 }

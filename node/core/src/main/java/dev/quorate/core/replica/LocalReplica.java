@@ -49,6 +49,7 @@ public final class LocalReplica {
     private final SafetyRules rules;
     private final HybridClock hybridClock;
     private final Lifetimes lifetimes;
+    private final ClockGate clockGate;
     private final Metrics.Counter refusedOld;
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
@@ -82,6 +83,7 @@ public final class LocalReplica {
         RecordCodec codec = rules.recordCodec();
         this.hybridClock = new HybridClock(node.clock(), node.metrics());
         this.lifetimes = new Lifetimes(node, keyspace, lifecycle, rules);
+        this.clockGate = new ClockGate(node, keyspace);
         this.refusedOld = node.metrics().counter("objects_refused_old_total", "Objects refused: read below the floor");
         this.tree = new MerkleTree(node.storage(), rules.objectDigest(keyspace.hashSeed()));
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());
@@ -237,6 +239,10 @@ public final class LocalReplica {
 
     public HybridClock hybridClock() {
         return hybridClock;
+    }
+
+    public ClockGate clockGate() {
+        return clockGate;
     }
 
     public HybridClockMark clockMark() {

@@ -67,6 +67,10 @@ public final class ReplicaSide {
     }
 
     public void replicate(PeerRequest.Replicate request, KeyHash hash, Consumer<PeerReply> answer) {
+        if (local.clockGate().refuses(request.key())) {
+            answer.accept(PeerReply.Refused.NOT_READY);
+            return;
+        }
         if (local.lifetimes().isWithheld(request.key(), request.object())) {
             // No node needs it, so its sender may drop its hint or mark. But a new write seems that old only to a clock
             // that is far ahead, and this node must not count towards its W.

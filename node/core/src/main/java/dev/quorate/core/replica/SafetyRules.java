@@ -1,5 +1,6 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.node.GrowthRules;
@@ -33,6 +34,7 @@ public class SafetyRules {
     private final ConsensusRules consensus = new ConsensusRules();
     private final LimpingRules limping = new LimpingRules();
     private final ChangeRules changes = new ChangeRules();
+    private final ClockRules clocks = new ClockRules();
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
     private final GrowthRules growth = new GrowthRules();
@@ -91,6 +93,10 @@ public class SafetyRules {
 
     public ChangeRules changes() {
         return changes;
+    }
+
+    public ClockRules clocks() {
+        return clocks;
     }
 
     public LoopRules loops() {

@@ -46,7 +46,7 @@ public record ChangeFeed(int retentionSeconds, long sinceRing, int sinceSeconds,
 
     /** The feed in the ring that follows {@code ring}, in which all earlier cursors have expired. */
     public ChangeFeed restartedAfter(RingVersion ring) {
-        return new ChangeFeed(retentionSeconds, ring.packed() + 1, sinceSeconds, oldestHorizonSeconds);
+        return new ChangeFeed(retentionSeconds, ring.packed() + 1, sinceSeconds, 0);
     }
 
     /** Cursors with an earlier horizon have expired. */

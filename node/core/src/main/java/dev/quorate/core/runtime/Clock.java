@@ -5,6 +5,6 @@ public interface Clock {
     /** Monotonic, in nanoseconds from an arbitrary origin. */
     long nanos();
 
-    /** Unix time in milliseconds; may jump either way. */
+    /** Unix time in milliseconds; may jump either way. Core reads it through a {@link ClusterClock}. */
     long wallMillis();
 }

@@ -175,6 +175,11 @@ public final class ChangeTable {
         page.damaged().forEach(at -> remove(batch, bucketId, at, ENTRY_BYTES));
     }
 
+    /** No cursor that could have needed the removed entries is valid any more. The batch needs {@link #saveTrimmed} too. */
+    public void forgetTrimming(int bucketId) {
+        trimmed.replace(bucketId, 0L);
+    }
+
     /** The bucket has neither a feed nor entries any more. */
     public void forget(int bucketId) {
         trimmed.remove(bucketId);

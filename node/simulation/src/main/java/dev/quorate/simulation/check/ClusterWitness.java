@@ -39,6 +39,7 @@ final class ClusterWitness implements ClusterObserver {
     private final LifecycleWitness lifecycle;
     private final MembershipWitness membership;
     private final LevelWitness levels;
+    private final ClockWitness clocks;
     private final LinkWitness links;
 
     // By machine, for the running processes that have several loops.
@@ -55,6 +56,7 @@ final class ClusterWitness implements ClusterObserver {
         this.situations = fleet.situations();
         this.metrics = fleet.metrics();
         this.findings = findings;
+        this.clocks = new ClockWitness(fleet.world(), cluster, findings);
         this.records = new Witness(
                 fleet.world(),
                 history,
@@ -115,6 +117,7 @@ final class ClusterWitness implements ClusterObserver {
         lifecycle.committing(cluster, process, batch);
         records.committing(process, batch);
         levels.committing(process.machine(), batch);
+        clocks.committing(process);
     }
 
     @Override
@@ -214,6 +217,7 @@ final class ClusterWitness implements ClusterObserver {
 
     /** Call it at the end of the run. */
     void finish() {
+        clocks.finish();
         loops.values().forEach(LoopWitness::atRest);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.check;
 
+import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.peer.PeerReply;
@@ -59,7 +60,10 @@ public final class LinkWitness implements ClusterObserver {
                 && reply instanceof PeerReply.Replicated
                 && !cluster.deployment().collects()) {
             long copies = durableCopies(sent.key(), sent.object());
-            if (copies + lostDisks < cluster.setup().w()) {
+            // While the replicas are raised, the answer may belong to a request from before that began.
+            ClusterSpec spec = cluster.settings().spec();
+            int w = spec.grows() ? spec.firstReplicas().defaultBucket() / 2 + 1 : cluster.setup().w();
+            if (copies + lostDisks < w) {
                 findings.violated(
                         Violation.NOT_DURABLE,
                         sent.key().toString(),

@@ -96,7 +96,7 @@ public final class Settling {
 
     /** I19: all that has ended is collected. If the upgrade has failed so far, the operator repeats it. */
     private void collect(SimCluster cluster) {
-        if (!cluster.deployment().collects()) {
+        if (!cluster.deployment().collects() || !cluster.keepsTime()) {
             return;
         }
         await(cluster, "I19", SECOND / 2, PATIENCE_NANOS + secondsAhead(cluster) * SECOND, () -> {

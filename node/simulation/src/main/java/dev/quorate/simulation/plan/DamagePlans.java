@@ -59,7 +59,7 @@ public final class DamagePlans {
         return cluster.withFaults(faults);
     }
 
-    private static Fault fault(int number, Fault.Kind kind, long atNanos, int machine, SimRandom random) {
+    static Fault fault(int number, Fault.Kind kind, long atNanos, int machine, SimRandom random) {
         long durationNanos = random.betweenByMagnitude(1, 1000) * MILLI;
         return new Fault(
                 number,

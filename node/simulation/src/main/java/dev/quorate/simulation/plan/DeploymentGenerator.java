@@ -70,6 +70,14 @@ public final class DeploymentGenerator {
                 base.first().withDeployment(deployment).withFaults(faults).withChanges(changes)));
     }
 
+    /** Adds nothing but a rolling upgrade from that level. */
+    Plan upgradingFrom(int formerLevel) {
+        Deployment usual = base.first().deployment();
+        Deployment upgrading =
+                new Deployment(usual.datacenters(), formerLevel, addUpgrade(), usual.localPercent(), usual.lifecycle());
+        return base.withCluster(base.first().withDeployment(upgrading).withFaults(faults).withChanges(changes));
+    }
+
     private Plan withWorkloads(Plan plan) {
         Deployment deployment = plan.first().deployment();
         if (!deployment.collects()) {
@@ -89,8 +97,10 @@ public final class DeploymentGenerator {
             return Deployment.Lifecycle.NONE;
         }
         boolean expires = atLatestLevel && random.chance(0.8);
-        // A clock that is set back delays collection by as much.
-        faults.removeIf(fault -> fault.kind() == Fault.Kind.CLOCK_JUMP && (expires || fault.pick() % 2 != 0));
+        // A majority that jumps ahead lets values expire early, and one that is set back delays collection.
+        faults.replaceAll(fault -> fault.kind() == Fault.Kind.CLOCK_JUMP && (expires || fault.pick() % 2 != 0)
+                ? fault.as(Fault.Kind.WRONG_CLOCK)
+                : fault);
         return expires ? Deployment.Lifecycle.EXPIRING : Deployment.Lifecycle.COLLECTING;
     }
 

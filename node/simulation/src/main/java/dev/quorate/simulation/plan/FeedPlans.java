@@ -112,6 +112,11 @@ public final class FeedPlans {
                 plan.withCluster(plan.first().withChanges(changes)), FeedSchedule.ASLEEP, 2 * RETENTION_SECONDS);
     }
 
+    /** Adds consumers that follow two buckets all the time. */
+    static Plan withConsumers(Plan plan) {
+        return new FeedPlans(plan.seed(), plan.first().mostLoops()).withFeeds(plan, FeedSchedule.AWAKE, RETENTION_SECONDS);
+    }
+
     /** The workload comes first, since it lets time pass before the faults begin. */
     private Plan withFeeds(Plan plan, FeedSchedule schedule, int retentionSeconds) {
         List<BucketType> all = List.of(BucketType.values());

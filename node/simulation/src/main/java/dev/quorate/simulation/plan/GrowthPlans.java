@@ -74,6 +74,8 @@ public final class GrowthPlans {
     private final PlanBuilder builder;
     private final int nodes;
     private final List<Disturbance> disturbances = new ArrayList<>();
+    private boolean linked;
+    private boolean damaged;
 
     private GrowthPlans(long seed, GrowthShape shape, int mostLoops) {
         this.shape = shape;
@@ -98,6 +100,21 @@ public final class GrowthPlans {
         return new GrowthPlans(seed, shape, 2).calm();
     }
 
+    /** A cluster grows while it is linked to another one. */
+    static Plan linked(long seed, GrowthShape shape, int mostLoops) {
+        GrowthPlans plans = new GrowthPlans(seed, shape, mostLoops);
+        plans.linked = true;
+        return plans.disturbed();
+    }
+
+    /** One machine's disk has damaged blocks in several phases. The shape must begin with several replicas, or that would lose keys. */
+    static Plan damaged(long seed, GrowthShape shape, int mostLoops) {
+        GrowthPlans plans = new GrowthPlans(seed, shape, mostLoops);
+        plans.linked = plans.random.chance(0.25);
+        plans.damaged = true;
+        return plans.disturbed();
+    }
+
     private Plan calm() {
         addCluster();
         return build(SteadyWorkload.SETTLED_NANOS)
@@ -115,7 +132,17 @@ public final class GrowthPlans {
         if (random.chance(0.25)) {
             disturb(List.of(Milestone.COPYING, Milestone.COPIED), Intervention.CANCEL, Fault.Kind.CRASH);
         }
-        if (nodes > shape.replicas && random.chance(0.5)) {
+        if (linked) {
+            builder.addFaults(random.between(0, 2), List.of(Fault.Kind.LINE_CUT));
+        }
+        if (damaged) {
+            int machine = 1 + random.nextInt(nodes);
+            for (long left = random.between(2, 5); left > 0; left--) {
+                Fault damage = DamagePlans.fault(
+                        disturbances.size(), Fault.Kind.DAMAGED_BLOCK, random.between(0, 600) * MILLI, machine, random);
+                disturbances.add(new Disturbance(random.pick(all), Intervention.FAULT, damage));
+            }
+        } else if (nodes > shape.replicas && random.chance(0.5)) {
             disturb(
                     List.of(Milestone.COPYING, Milestone.COPIED, Milestone.SWITCHING),
                     Intervention.REPLACE,
@@ -135,19 +162,26 @@ public final class GrowthPlans {
                         .mapToObj(index -> index < founders ? 0 : 1)
                         .toList()
                 : List.of();
+        Mode writes = random.chance(0.7) ? Mode.STRICT : Mode.SLOPPY;
+        Bucket.Repair repair = random.chance(0.3) ? Bucket.Repair.BLOCKING : Bucket.Repair.ASYNC;
+        Deployment.Lifecycle lifecycle = random.chance(0.3) ? Deployment.Lifecycle.EXPIRING : Deployment.Lifecycle.NONE;
         builder.addCluster(
                 nodes,
                 founders,
                 shape.replicas,
-                random.chance(0.7) ? Mode.STRICT : Mode.SLOPPY,
-                random.chance(0.3) ? Bucket.Repair.BLOCKING : Bucket.Repair.ASYNC,
+                writes,
+                repair,
                 new Deployment(
                         datacenters,
                         Feature.LATEST_LEVEL,
                         0,
                         twoSites ? 40 : 0,
-                        random.chance(0.3) ? Deployment.Lifecycle.EXPIRING : Deployment.Lifecycle.NONE),
+                        lifecycle),
                 TUNING);
+        if (linked) {
+            builder.addCluster(
+                    random.pick(List.of(1, 3)), 3, writes, new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, lifecycle), TUNING);
+        }
     }
 
     private void disturb(List<Milestone> milestones, Intervention what, Fault.Kind kind) {
@@ -170,7 +204,7 @@ public final class GrowthPlans {
 
     private Plan build(long beginNanos) {
         Plan plan = builder.build(
-                LinkSpec.NONE,
+                linked ? builder.links(LinkSpec.Shape.MESH, true, false) : LinkSpec.NONE,
                 List.of(
                         new GrowthWorkload(beginNanos, List.copyOf(disturbances)),
                         builder.roamingClients(random.between(80, 200)),

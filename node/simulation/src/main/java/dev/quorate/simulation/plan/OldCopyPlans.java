@@ -25,9 +25,14 @@ public final class OldCopyPlans {
 
     /** With even seeds, processes have up to two event loops. */
     public static Plan plan(long seed) {
+        return plan(seed, false, seed % 2 == 0 ? 2 : 1);
+    }
+
+    /** @param expires whether values expire and are collected. The floor then rises, so the copy may be turned away instead */
+    static Plan plan(long seed, boolean expires, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "old copy", 0);
-        PlanBuilder builder = new PlanBuilder(seed, random, CHAOS, seed % 2 == 0 ? 2 : 1);
-        builder.addCluster(random.pick(List.of(3, 4, 4, 5)), 3, Mode.STRICT, LATEST, TUNING);
+        PlanBuilder builder = new PlanBuilder(seed, random, CHAOS, mostLoops);
+        builder.addCluster(random.pick(List.of(3, 4, 4, 5)), 3, Mode.STRICT, expires ? Deployment.WITH_EXPIRY : LATEST, TUNING);
         long copiedAt = random.between(SECOND, 3 * SECOND);
         long age = random.between(SECOND / 10, 2 * SECOND);
         builder.addFault(1, Fault.Kind.RECOVERED_COPY, copiedAt, age);

@@ -235,7 +235,7 @@ final class PlanBuilder {
     }
 
     Plan build(LinkSpec links, List<Workload<?>> workloads) {
-        return Limps.addTo(new Plan(clusters, links, workloads));
+        return WrongClocks.addTo(Limps.addTo(new Plan(clusters, links, workloads)));
     }
 
     private int machineOf(ClusterSpec cluster) {

@@ -95,7 +95,7 @@ public final class RegisterPlans {
         ClusterSpec usual = PlanGenerator.plan(seed, mostLoops).first();
         Setup setup = usual.setup();
 
-        // Otherwise the clocks differ by up to a day, and jump.
+        // Otherwise all clocks may differ by up to a day, and jump.
         boolean collects = !losesDisks(usual) && random.chance(0.6);
         List<Fault> faults = new ArrayList<>();
         for (Fault fault : usual.faults()) {
@@ -106,8 +106,10 @@ public final class RegisterPlans {
                         minority == 0
                                 ? as(fault, Fault.Kind.CRASH, fault.machine())
                                 : as(fault, Fault.Kind.WIPED_DISK, 1 + fault.machine() % minority));
-            } else if (installs || collects && fault.kind() == Fault.Kind.CLOCK_JUMP) {
-                faults.add(as(fault, Fault.Kind.PAUSE, fault.machine()));
+            } else if (installs) {
+                faults.add(fault.as(Fault.Kind.PAUSE));
+            } else if (collects && fault.kind() == Fault.Kind.CLOCK_JUMP) {
+                faults.add(fault.as(Fault.Kind.WRONG_CLOCK));
             } else {
                 faults.add(fault);
             }

@@ -144,13 +144,16 @@ final class FeedClients implements Workload.Clients {
         await(
                 "I43",
                 () -> cluster.serving().stream()
-                        .filter(process -> !process.storage()
-                                        .content(Table.CHANGES)
-                                        .isEmpty()
+                        .filter(process -> process.storage().content(Table.CHANGES).keySet().stream().anyMatch(this::mustGo)
                                 || process.anyShard(shard ->
                                         shard.replica().changes().table().bytes() != 0))
                         .findFirst()
                         .map(process -> process.name() + " still has a change log"));
+    }
+
+    /** The reminders of expiries, under the bucket id 0, stay until they are due. That is far off for values that were written by a wrong time. */
+    private boolean mustGo(Bytes entry) {
+        return cluster.keepsTime() || entry.asReadOnlyBuffer().getInt() != 0;
     }
 
     private void await(String invariant, Supplier<Optional<String>> problem) {

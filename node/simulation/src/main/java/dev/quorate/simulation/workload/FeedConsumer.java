@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>I41: a complete page has brought every write that was acknowledged before its call, and no later page takes one back
- *   <li>I42: a cursor expires only after the retention, or because a log is full
+ *   <li>I42: a cursor expires only after the retention, because a log is full, or because all clocks were wrong
  * </ul>
  */
 final class FeedConsumer {
@@ -244,6 +244,7 @@ final class FeedConsumer {
         if (failure.kind() == Failure.Kind.CURSOR_EXPIRED && !stopped) {
             long ageMillis = (stage.world().now() - horizonNanos) / MILLI;
             if (ageMillis < 1000L * (retentionSeconds - TOLERANCE_SECONDS)
+                    && cluster.keepsTime()
                     && cluster.settings().spec().tuning().maxChangeLogBytes() == 0) {
                 stage.findings().violated("I42", bucket.name(), failure + " after " + ageMillis + " ms");
             }

@@ -63,7 +63,8 @@ final class KeyValueProbes implements Workload.Clients {
         stage.settling().exchangeRootsOnly();
         long records = stage.checks().recordsWritten() - recordsBefore;
         long repairs = repairs() - repairsBefore;
-        if (records > 0 || repairs > 0) {
+        // Values that were written by a wrong time may expire at any moment, and their feeds note that in the records.
+        if (records > 0 && stage.fleet().first().keepsTime() || repairs > 0) {
             stage.findings()
                     .violated(
                             "I16",

@@ -63,6 +63,10 @@ public record ClusterSpec(
         return new ClusterSpec(number, setup, deployment, tuning, mostLoops, faults, changes, first);
     }
 
+    public boolean has(Fault.Kind kind) {
+        return faults.stream().anyMatch(fault -> fault.kind() == kind);
+    }
+
     public boolean grows() {
         return firstReplicas.defaultBucket() < setup.n();
     }

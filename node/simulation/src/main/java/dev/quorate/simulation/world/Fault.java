@@ -21,6 +21,10 @@ public record Fault(
         int side,
         double intensity,
         int pick) {
+    public Fault as(Kind otherKind) {
+        return new Fault(number, otherKind, atNanos, durationNanos, machine, other, side, intensity, pick);
+    }
+
     Fault lasting(long nanos) {
         return new Fault(number, kind, atNanos, nanos, machine, other, side, intensity, pick);
     }
@@ -59,7 +63,7 @@ public record Fault(
         LOG_FAILURE,
         /** Reads of one record return flipped bits. */
         DAMAGED_RECORD,
-        /** The wall clock jumps. */
+        /** The wall clock jumps by up to an hour, for good. That may happen to any number of machines. */
         CLOCK_JUMP,
         /** Clients cannot reach a node, or do not receive its answers. */
         CLIENT_CUT,
@@ -118,6 +122,10 @@ public record Fault(
         /** Messages from a machine, to it, or both take up to half a second longer. */
         SLOW_LINKS,
         /** Messages from a machine, to it, or both are lost, while clients still reach it. */
-        CUT_FROM_PEERS
+        CUT_FROM_PEERS,
+        /** A wall clock is wrong by seconds to years, if the wrong ones stay a minority. A third of them is never corrected, not even by the healing. */
+        WRONG_CLOCK,
+        /** All wall clocks are wrong by the same seconds to years. */
+        ALL_CLOCKS_WRONG
     }
 }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Begins and ends the faults of the plan. {@link NetworkFaults} and {@link LimpingFaults} do it for their kinds. */
+/** Begins and ends the faults of the plan. {@link NetworkFaults}, {@link LimpingFaults} and {@link ClockFaults} do it for their kinds. */
 final class Faults {
     /** The duration from which an outage counts as long. */
     static final long LONG_NANOS = 60_000_000_000L;
@@ -59,6 +59,7 @@ final class Faults {
     private final FaultyPaths network;
     private final NetworkFaults networkFaults;
     private final LimpingFaults limpingFaults;
+    private final ClockFaults clockFaults;
     private final NewDisks newDisks;
     private final AgreedRing ring;
     private final RedundantDisks redundantDisks;
@@ -87,6 +88,7 @@ final class Faults {
         this.network = network;
         this.networkFaults = new NetworkFaults(setup.nodes(), calendar, network, situations);
         this.limpingFaults = new LimpingFaults(setup.nodes(), calendar, network);
+        this.clockFaults = new ClockFaults(settings, calendar, room, ring, situations);
         this.newDisks = new NewDisks(calendar, room, ring, situations);
         this.ring = ring;
         this.redundantDisks = redundantDisks;
@@ -168,6 +170,8 @@ final class Faults {
                 machine.clock()
                         .jump((fault.pick() % 2 == 0 ? 1 : -1)
                                 * (long) (fault.intensity() * fault.intensity() * 3_600_000));
+            case WRONG_CLOCK -> clockFaults.setOneWrong(machine, fault);
+            case ALL_CLOCKS_WRONG -> clockFaults.setAllWrong(fault);
             case CLIENT_CUT -> cutClients(victim, fault);
             case IDENTITY_ROLLED_BACK -> rollBack(machine, fault);
             case LINE_CUT -> cutLine(fault);
@@ -304,9 +308,7 @@ final class Faults {
         SimDisk copy = machine.disk().copy();
         copy.declareOldCopy(true);
         calendar.later(fault, () -> {
-            if (redundantDisks.empty().isPresent()) {
-                startOn(machine, copy, fault.lasting(fault.durationNanos() / 20));
-            }
+            redundantDisks.afterRecovering(copy).ifPresent(disk -> startOn(machine, disk, fault.lasting(fault.durationNanos() / 20)));
         });
     }
 
@@ -401,6 +403,7 @@ final class Faults {
     private void install(SimMachine machine, int level, Fault fault) {
         crash(machine, fault, 1, machine.freshBoot());
         machine.install(level);
+        clockFaults.keepBearable();
     }
 
     private void failLog(SimMachine machine, Fault fault) {
@@ -495,6 +498,7 @@ final class Faults {
     void heal() {
         calendar.heal();
         network.heal();
+        clockFaults.heal();
         for (Victim victim : victims) {
             victim.awaitsUnsynced = null;
             victim.awaitsAcknowledgement = null;

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.model.NodeId;
@@ -187,7 +188,8 @@ public final class MachineRoom {
                     lines.transportOf(settings.spec().number(), process, each)));
         }
         NodeCore core = new NodeCore(
-                settings.of(process.identity(), machine.disk().admitted()), ports, rules, subject.registerRules());
+                settings.of(process.identity(), machine.disk().admitted()), ports, rules, subject.registerRules(),
+                settings.goesByOwnClocks() || machine.supportedLevel() < Feature.LATEST_LEVEL ? new OwnClocks() : rules.clocks());
         process.run(core, machine.supportedLevel());
         observer.started(process);
         core.whole().ring().onChange((before, now) -> {

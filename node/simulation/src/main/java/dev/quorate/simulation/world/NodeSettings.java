@@ -59,7 +59,7 @@ public final class NodeSettings {
         // Linked clusters share both secrets.
         this.hashSeed = bytes(world.random("hash seed", 0), 16);
         this.clusterKey = bytes(world.random("cluster key", 0), 32);
-        this.genesis = genesisRing(spec.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
+        this.genesis = genesisRing(spec.has(Fault.Kind.WIPED_DISK));
         Bucket first = new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
@@ -133,6 +133,15 @@ public final class NodeSettings {
 
     Setup setup() {
         return setup;
+    }
+
+    /**
+     * Whether the nodes do without agreeing on the time. They do in half of the runs whose clocks all differ much, and in all such runs that collect: an
+     * agreed time would go back there when the members change, which delays collection by as much.
+     */
+    boolean goesByOwnClocks() {
+        boolean differ = setup.skewMillis() > Deployment.SKEW_MILLIS || spec.has(Fault.Kind.CLOCK_JUMP);
+        return differ && !deployment.expires() && (deployment.collects() || setup.random("own clocks", 0).chance(0.5));
     }
 
     /** The number of event loops of a process that starts now. */

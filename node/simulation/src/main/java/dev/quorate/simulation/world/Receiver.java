@@ -25,10 +25,16 @@ public interface Receiver {
     default void onShare(NodeId peer, int share) {}
 
     static Receiver of(Router router) {
+        return of(router, true);
+    }
+
+    /** @param tellsTime false for a former release, whose answers to pings have no clocks */
+    static Receiver of(Router router, boolean tellsTime) {
         return new Receiver() {
             @Override
             public void onRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-                router.onPeerRequest(from, request, timeout, answer);
+                router.onPeerRequest(from, request, timeout, reply -> answer.accept(
+                        !tellsTime && reply instanceof PeerReply.Pong pong ? new PeerReply.Pong(pong.delayNanos(), null) : reply));
             }
 
             @Override

@@ -56,10 +56,7 @@ final class RedundantDisks {
      * votes could fork the ring.
      */
     Optional<SimDisk> afterRestoring(SimMachine machine, SimDisk copy) {
-        Bytes ring = copy.table(Table.META).get(Bytes.utf8("ring"));
-        long version = (ring == null ? settings.genesis() : RingCodec.decode(ring))
-                .version()
-                .packed();
+        long version = ringOf(copy);
         if (copy.table(Table.DATA).isEmpty()
                 || !allRun(process -> process.ring().floor() > version)) {
             return Optional.empty();
@@ -73,6 +70,17 @@ final class RedundantDisks {
             copy.startedAtLeast(machine.disk().nextStart());
             return copy;
         });
+    }
+
+    /** The same for a copy that the operator declares as one. If the floor has passed it, the node refuses it, and is started empty. */
+    Optional<SimDisk> afterRecovering(SimDisk copy) {
+        long version = ringOf(copy);
+        return empty().map(empty -> allRun(process -> process.ring().floor() <= version) ? copy : empty);
+    }
+
+    private long ringOf(SimDisk disk) {
+        Bytes ring = disk.table(Table.META).get(Bytes.utf8("ring"));
+        return (ring == null ? settings.genesis() : RingCodec.decode(ring)).version().packed();
     }
 
     private boolean allRun(Predicate<SimProcess> condition) {

@@ -11,6 +11,7 @@ public final class SimClock implements Clock {
     private final SimWorld world;
     private final double rate;
     private long offsetMillis;
+    private long errorMillis;
 
     /** @param rate seconds on this machine per second of the world */
     public SimClock(SimWorld world, long offsetMillis, double rate) {
@@ -26,12 +27,30 @@ public final class SimClock implements Clock {
 
     @Override
     public long wallMillis() {
+        return rightMillis() + errorMillis;
+    }
+
+    private long rightMillis() {
         return EPOCH_MILLIS + offsetMillis + nanos() / 1_000_000;
     }
 
-    /** As expiries are counted. */
+    /** The time that a clock without offset, drift or error shows. */
+    public static long trueMillis(SimWorld world) {
+        return EPOCH_MILLIS + world.now() / 1_000_000;
+    }
+
+    /** Makes the wall clock wrong by this much; 0 corrects it. The checks go on judging by the right one. */
+    void setError(long millis) {
+        errorMillis = millis;
+    }
+
+    boolean isWrong() {
+        return errorMillis != 0;
+    }
+
+    /** As expiries are counted, and without the error. */
     int nowSeconds() {
-        return (int) (wallMillis() / 1000 - Sibling.EPOCH_SECONDS);
+        return (int) (rightMillis() / 1000 - Sibling.EPOCH_SECONDS);
     }
 
     void jump(long millis) {

@@ -105,9 +105,14 @@ public final class SimCluster implements FaultyPaths.Host {
         return ring.isActive(machine);
     }
 
-    /** By the clock of that machine. */
+    /** By the clock of that machine, with its skew but without an error. */
     public int nowSeconds(int machine) {
         return room.machine(machine).clock().nowSeconds();
+    }
+
+    /** False if all clocks are wrong for a while. Values then expire early or late, cursors expire, and collection may wait for years. */
+    public boolean keepsTime() {
+        return !settings.spec().has(Fault.Kind.ALL_CLOCKS_WRONG);
     }
 
     /** The record that a machine's process has, or that its next one will find. */

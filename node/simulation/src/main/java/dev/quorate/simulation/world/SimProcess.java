@@ -146,7 +146,7 @@ public final class SimProcess implements SimNetwork.Endpoint {
 
     @Override
     public Receiver receiver() {
-        return Receiver.of(router());
+        return Receiver.of(router(), supportedLevel == Feature.LATEST_LEVEL);
     }
 
     @Override

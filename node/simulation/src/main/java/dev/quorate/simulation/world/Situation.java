@@ -68,6 +68,7 @@ public enum Situation {
     ADDRESS_CHANGED("nodes started at another address than before"),
     MOVED_TOGETHER("times that several nodes changed their addresses at once"),
     DISK_FREED("full disks that had room again after a deletion"),
+    CLOCK_WRONG("clocks that were wrong by seconds to years"),
     COLLECTED("deleted and expired records removed"),
     TOUCHED("values shown by a read that extends expiries"),
     WRITER_ALONE("conditional writes that were alone"),

@@ -45,7 +45,6 @@ import dev.quorate.proto.peer.v1.PeerKey;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.PeerRefusal;
 import dev.quorate.proto.peer.v1.Ping;
-import dev.quorate.proto.peer.v1.Pong;
 import dev.quorate.proto.peer.v1.ProbeFor;
 import dev.quorate.proto.peer.v1.Probed;
 import dev.quorate.proto.peer.v1.Read;
@@ -254,12 +253,7 @@ final class PeerCodec {
                     .setExpiresAt(credits.expiresAtHybridTime())
                     .setRetryAfterMillis((int) credits.retryAfter().toMillis()));
         } else if (reply instanceof PeerReply.Pong pong) {
-            answer.setPong(
-                    pong.delayNanos() == PeerReply.Pong.NO_DELAY
-                            ? Pong.getDefaultInstance()
-                            : Pong.newBuilder()
-                                    .setDelayMicros((int) (pong.delayNanos() / 1000))
-                                    .build());
+            answer.setPong(PongCodec.encode(pong));
         } else if (reply instanceof PeerReply.LoadReported reported) {
             answer.setLoadReported(ProtoValues.wrap(reported.load()));
         } else if (reply instanceof PeerReply.Probed probed) {
@@ -320,11 +314,7 @@ final class PeerCodec {
                         credits.getExpiresAt(),
                         Duration.ofMillis(notNegative(credits.getRetryAfterMillis())));
             }
-            case PONG ->
-                answer.getPong().hasDelayMicros()
-                        ? new PeerReply.Pong(
-                                1000 * Integer.toUnsignedLong(answer.getPong().getDelayMicros()))
-                        : PeerReply.Pong.INSTANCE;
+            case PONG -> PongCodec.decode(answer.getPong());
             case LOAD_REPORTED -> new PeerReply.LoadReported(ProtoValues.copyOf(answer.getLoadReported()));
             case PROBED -> new PeerReply.Probed(answer.getProbed().getAnswered());
             case GOSSIP_REPLY ->

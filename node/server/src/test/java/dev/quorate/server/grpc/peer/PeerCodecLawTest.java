@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -335,13 +336,17 @@ class PeerCodecLawTest {
     private static PeerReply anySmallReply(Random random) {
         Testimony testimony =
                 new Testimony(anyMoment(random), BitSet.valueOf(new long[] {random.nextLong()}), new BitSet());
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
             case 0 -> new PeerReply.Vouched(List.of(testimony), random.nextLong(), random.nextInt(100), List.of(2, 7));
             case 1 -> new PeerReply.FloorWatched(random.nextLong(), random.nextLong());
             case 2 ->
                 new PeerReply.PageScanned(
                         List.of(new KeyedObject(anyKey(random), anyObject(random), random.nextInt(3))),
                         new KeyHash(random.nextLong(), random.nextLong()));
+            case 3 ->
+                new PeerReply.Pong(
+                        random.nextBoolean() ? PeerReply.Pong.NO_DELAY : 1000L * random.nextInt(1_000_000),
+                        new ClockReading(random.nextLong(), random.nextLong(), random.nextBoolean()));
             default -> PeerReply.Pong.INSTANCE;
         };
     }

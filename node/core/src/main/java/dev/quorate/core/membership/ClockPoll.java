@@ -1,0 +1,146 @@
+package dev.quorate.core.membership;
+
+import static dev.quorate.core.runtime.ClusterClock.TOLERANCE_MILLIS;
+
+import dev.quorate.core.runtime.ClusterClock;
+import dev.quorate.core.runtime.ClusterClock.ClockReading;
+import dev.quorate.core.runtime.ClusterClock.TimeSetting;
+import dev.quorate.core.runtime.ClusterClock.Trust;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers to one poll of the members' clocks, and the time that follows from them. The time moves forward only as far as a majority of the wall clocks
+ * has come, and back only if a majority is behind it. So a minority of wrong clocks cannot take it outside the range of the right ones (clocks.md Z1).
+ *
+ * <p>Times are kept as origins: the Unix time at which this node's monotonic clock was zero. These do not change while the poll lasts.
+ */
+final class ClockPoll {
+    /** A peer has read its clock at some moment between the question and the answer. */
+    private record OriginRange(long earliest, long latest) {
+        long width() {
+            return latest - earliest;
+        }
+
+        long nearestTo(long origin) {
+            return Math.max(earliest, Math.min(latest, origin));
+        }
+    }
+
+    private final long machineOrigin;
+    private final boolean votesItself;
+    private final IntUnaryOperator clocksNeeded;
+    private final List<OriginRange> walls = new ArrayList<>();
+    private int electorate;
+    private boolean hasAbstention;
+    private @Nullable OriginRange ofPeer;
+
+    /** @param peers the number of other nodes with a say, reachable or not */
+    ClockPoll(long machineOrigin, boolean votesItself, int peers, IntUnaryOperator clocksNeeded) {
+        this.machineOrigin = machineOrigin;
+        this.votesItself = votesItself;
+        this.clocksNeeded = clocksNeeded;
+        this.electorate = peers + (votesItself ? 1 : 0);
+        if (votesItself) {
+            walls.add(new OriginRange(machineOrigin, machineOrigin));
+        }
+    }
+
+    /** The two other times are of this node's monotonic clock. */
+    void answered(ClockReading reading, long askedMillis, long answeredMillis) {
+        walls.add(new OriginRange(reading.machineMillis() - answeredMillis, reading.machineMillis() - askedMillis));
+        OriginRange known = new OriginRange(reading.clusterMillis() - answeredMillis, reading.clusterMillis() - askedMillis);
+        if (reading.agreed() && (ofPeer == null || known.width() < ofPeer.width())) {
+            ofPeer = known;
+        }
+    }
+
+    /** A peer runs a release that does not tell its time, so the majority is one of the others. */
+    void abstained() {
+        electorate--;
+        hasAbstention = true;
+    }
+
+    /** Whether a majority has answered and agrees, so that no further answer can change much. */
+    boolean isDecisive() {
+        OriginRange range = majorityRange();
+        return range != null && range.width() <= 2 * TOLERANCE_MILLIS;
+    }
+
+    /** By how much the clocks that a majority needs differ at least; 0 if no majority has answered. */
+    long disagreementMillis() {
+        return hasMajority()
+                ? Math.max(0, lowest(OriginRange::earliest) - highest(OriginRange::latest))
+                : 0;
+    }
+
+    /** @param overdue whether a node that does not know the time has waited long enough */
+    TimeSetting conclude(TimeSetting before, boolean overdue) {
+        if (electorate == (votesItself ? 1 : 0)) {
+            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, ClusterClock.ANY_SLACK);
+        }
+        OriginRange range = majorityRange();
+        if (before.trust() == Trust.AGREED) {
+            return agreed(before, before.originMillis(), range);
+        }
+        if (ofPeer != null) {
+            return agreed(before, ownOrMiddleOf(ofPeer), range);
+        }
+        if (range != null && isDecisive()) {
+            return agreed(before, ownOrMiddleOf(range), range);
+        }
+        if (range != null && walls.size() == electorate) {
+            // Waiting brings no further answer. The earlier of the times in question lets nothing expire early.
+            return agreed(before, range.earliest(), range);
+        }
+        if (before.trust() == Trust.ASSUMED) {
+            return setting(before, Trust.ASSUMED, before.originMillis());
+        }
+        return setting(
+                before,
+                overdue || hasAbstention ? Trust.ASSUMED : Trust.UNKNOWN,
+                range == null ? machineOrigin : range.earliest());
+    }
+
+    private long ownOrMiddleOf(OriginRange range) {
+        return Math.abs(range.nearestTo(machineOrigin) - machineOrigin) <= TOLERANCE_MILLIS
+                ? machineOrigin
+                : range.earliest() + range.width() / 2;
+    }
+
+    private TimeSetting agreed(TimeSetting before, long origin, @Nullable OriginRange range) {
+        return setting(before, Trust.AGREED, range == null ? origin : range.nearestTo(origin));
+    }
+
+    /** A wall clock that was set aside must come twice as close to be used again, or one at the limit would change the time with every poll. */
+    private TimeSetting setting(TimeSetting before, Trust trust, long origin) {
+        boolean usesWall = Math.abs(machineOrigin - origin) <= Math.min(before.slackMillis(), TOLERANCE_MILLIS);
+        return new TimeSetting(trust, origin, machineOrigin, usesWall ? TOLERANCE_MILLIS : TOLERANCE_MILLIS / 2);
+    }
+
+    /** A majority of the clocks has passed its beginning, and a majority has not passed its end. Null if no majority has answered. */
+    private @Nullable OriginRange majorityRange() {
+        return hasMajority() ? new OriginRange(highest(OriginRange::earliest), lowest(OriginRange::latest)) : null;
+    }
+
+    private boolean hasMajority() {
+        return walls.size() >= clocksNeeded.applyAsInt(electorate);
+    }
+
+    /** The highest value that a majority reaches. */
+    private long highest(ToLongFunction<OriginRange> bound) {
+        return sorted(bound)[walls.size() - clocksNeeded.applyAsInt(electorate)];
+    }
+
+    /** The lowest value that a majority does not exceed. */
+    private long lowest(ToLongFunction<OriginRange> bound) {
+        return sorted(bound)[clocksNeeded.applyAsInt(electorate) - 1];
+    }
+
+    private long[] sorted(ToLongFunction<OriginRange> bound) {
+        return walls.stream().mapToLong(bound).sorted().toArray();
+    }
+}

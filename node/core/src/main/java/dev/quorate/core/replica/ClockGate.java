@@ -1,0 +1,67 @@
+package dev.quorate.core.replica;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.VersionedObject;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says what a node must refuse while it does not know the time (clocks.md Z2). A wrong clock would hide living values, drop the items of sets, and give
+ * new values a wrong expiry. Values without an expiry in a bucket of siblings need no clock, and are served. Confined to the event loop.
+ */
+public final class ClockGate {
+    private final NodeContext node;
+    private final Keyspace keyspace;
+    private final Metrics.Counter refused;
+
+    ClockGate(NodeContext node, Keyspace keyspace) {
+        this.node = node;
+        this.keyspace = keyspace;
+        this.refused = node.metrics().counter("clock_refusals_total", "Operations refused: the time is not known yet");
+    }
+
+    /** Whether this node must neither store nor serve the key, even as a replica. */
+    public boolean refuses(Key key) {
+        Bucket bucket = node.time().isKnown() ? null : keyspace.bucketOf(key);
+        return bucket != null
+                && (bucket.type() != BucketType.SIBLINGS
+                        || bucket.longestLifeSeconds() != 0
+                        || bucket.feed().isOn());
+    }
+
+    public boolean refuses(GetCommand get) {
+        return !node.time().isKnown() && (refuses(get.key()) || get.touchSeconds() != 0);
+    }
+
+    /** A condition depends on whether the present value has expired. */
+    public boolean refuses(WriteCommand write) {
+        return !node.time().isKnown()
+                && (refuses(write.key())
+                        || write.expireAfterSeconds() != 0
+                        || write.expirySeconds() != 0
+                        || write.ifAbsent()
+                        || write.ifCurrent()
+                        || write.returnSiblings());
+    }
+
+    /** Whether what was read must not be shown to a client. */
+    public boolean refuses(@Nullable VersionedObject read) {
+        return !node.time().isKnown() && read != null && read.siblings().stream().anyMatch(Sibling::expires);
+    }
+
+    /** Counts a refusal. */
+    public Failure failure() {
+        refused.increment();
+        return Failure.of(Failure.Kind.NODE_STARTING)
+                .with("node", node.self())
+                .with("cause", "this request depends on the time, and no other member has confirmed the node's clock yet."
+                        + " Start the other members, or wait: a minute after its start the node goes by its own clock");
+    }
+}

@@ -1,0 +1,126 @@
+package dev.quorate.core.runtime;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The cluster's time on one event loop. That is the machine's wall clock for as long as this stays close to the time that the members have agreed on.
+ * Otherwise the monotonic clock carries the agreed time forward, so a jump of the wall clock changes nothing by itself. Confined to the event loop.
+ */
+public final class ClusterClock implements Clock {
+    /** A wall clock that is further than this from the cluster's time is not used. */
+    public static final long TOLERANCE_MILLIS = 1_000;
+
+    /** The slack of a node whose own clock is the cluster's time, because no other member has a say. */
+    public static final long ANY_SLACK = Long.MAX_VALUE;
+
+    private static final int MAX_WAITING = 16_384;
+
+    /** How far a node can rely on its time. */
+    public enum Trust {
+        /** The node has started, and has found neither a member that knows the time nor a majority of clocks that agree. */
+        UNKNOWN,
+        /** The node has waited for that in vain. It serves by an unconfirmed clock, but removes no data by it. */
+        ASSUMED,
+        AGREED
+    }
+
+    /**
+     * What the first loop has concluded from a poll of the members. An origin is the Unix time at which the monotonic clock was zero.
+     *
+     * @param machineOriginMillis that of the machine's wall clock when the poll began
+     * @param slackMillis the wall clock is used while it is at most this far from the cluster's time
+     */
+    public record TimeSetting(Trust trust, long originMillis, long machineOriginMillis, long slackMillis) {}
+
+    /** What a node tells a peer about its clocks, in Unix milliseconds. */
+    public record ClockReading(long machineMillis, long clusterMillis, boolean agreed) {}
+
+    private final Clock machine;
+    private final Metrics.Counter notHeld;
+    private final List<Runnable> waiting = new ArrayList<>();
+    private TimeSetting setting = new TimeSetting(Trust.UNKNOWN, 0, 0, ANY_SLACK);
+    private Runnable askForPoll = () -> {};
+
+    public ClusterClock(Clock machine, Metrics metrics) {
+        this.machine = machine;
+        this.notHeld = metrics.counter("clock_waits_refused_total", "Requests that could not wait for a poll of the clocks: too many");
+    }
+
+    @Override
+    public long nanos() {
+        return machine.nanos();
+    }
+
+    @Override
+    public long wallMillis() {
+        long wallMillis = machine.wallMillis();
+        if (setting.slackMillis() == ANY_SLACK) {
+            return wallMillis;
+        }
+        long carriedMillis = monotonicMillis() + setting.originMillis();
+        return Math.abs(wallMillis - carriedMillis) <= setting.slackMillis() ? wallMillis : carriedMillis;
+    }
+
+    public long monotonicMillis() {
+        return Math.floorDiv(machine.nanos(), 1_000_000);
+    }
+
+    /** The present origin of the machine's wall clock. A pause between reading the two clocks makes it too low, so the highest of three counts. */
+    public long machineOriginMillis() {
+        long highest = Long.MIN_VALUE;
+        for (int i = 0; i < 3; i++) {
+            highest = Math.max(highest, machine.wallMillis() - monotonicMillis());
+        }
+        return highest;
+    }
+
+    public ClockReading reading() {
+        return new ClockReading(machine.wallMillis(), wallMillis(), isAgreed() && isCurrent());
+    }
+
+    /** Whether clients may be served by this time. */
+    public boolean isKnown() {
+        return setting.trust() != Trust.UNKNOWN;
+    }
+
+    /** Whether background work may remove data by this time. */
+    public boolean isAgreed() {
+        return setting.trust() == Trust.AGREED;
+    }
+
+    /**
+     * Whether the time is known, and the wall clock has not jumped ahead since the last poll. The monotonic clock stands still while a machine is
+     * suspended, so after such a jump only the other members can tell which of the two is right.
+     */
+    public boolean isCurrent() {
+        return isKnown()
+                && (setting.slackMillis() == ANY_SLACK
+                        || machine.wallMillis() - monotonicMillis() - setting.machineOriginMillis() <= TOLERANCE_MILLIS);
+    }
+
+    /** @param request makes the first loop poll the members, and then {@link #set} this clock */
+    public void pollsBy(Runnable request) {
+        askForPoll = request;
+    }
+
+    /** Runs the task after the next poll, whatever that finds; at once if too many tasks wait. */
+    public void afterPoll(Runnable task) {
+        if (waiting.size() >= MAX_WAITING) {
+            notHeld.increment();
+            task.run();
+            return;
+        }
+        waiting.add(task);
+        if (waiting.size() == 1) {
+            askForPoll.run();
+        }
+    }
+
+    public void set(TimeSetting concluded) {
+        setting = concluded;
+        List<Runnable> released = List.copyOf(waiting);
+        waiting.clear();
+        released.forEach(Runnable::run);
+    }
+}

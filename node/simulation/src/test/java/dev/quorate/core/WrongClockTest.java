@@ -1,0 +1,219 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.quorate.core.membership.ClockStatus;
+import dev.quorate.core.membership.Timekeeper;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.ClockRules;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.ClusterClock;
+import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.version.VersionRules;
+import dev.quorate.simulation.ClockMistake;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Stories of nodes that agree on the time. */
+class WrongClockTest {
+    private static final Duration YEAR = Duration.ofDays(365);
+    private static final Duration MONTH = Duration.ofDays(30);
+    private static final Duration POLL = Duration.ofMillis(1_100);
+
+    private static void agree(ManualCluster cluster) {
+        cluster.nodes().forEach(node -> {
+            node.clockRules = new ClockRules();
+            node.start();
+        });
+        cluster.pass(POLL);
+    }
+
+    private static void setAll(ManualCluster cluster, Duration ahead) {
+        cluster.nodes().forEach(node -> node.clockAhead = ahead);
+    }
+
+    private static ClockStatus status(LifecycleWorld world, NodeId node) {
+        return world.cluster.node(node).core().whole().timekeeper().status();
+    }
+
+    private static long millis(LifecycleWorld world, NodeId node) {
+        return world.replica(node).node().clock().wallMillis();
+    }
+
+    private static long stampOf(LifecycleWorld world) {
+        return ClientCalls.answer(world.get(world.a, 3, null)).siblings().get(0).hybridTime();
+    }
+
+    @Test
+    void aNodeWhoseClockJumpsKeepsServingAndDropsNoItem() {
+        MergingWorld world = new MergingWorld(BucketType.SET);
+        agree(world.cluster);
+        world.wrote(world.a, world.updating(List.of("book"), List.of(), MONTH));
+
+        world.cluster.node(world.a).clockAhead = YEAR;
+        world.wrote(world.a, world.updating(List.of("pen"), List.of(), MONTH));
+
+        assertThat(world.values()).containsExactlyInAnyOrder("book", "pen");
+        assertThat(status(world, world.a).setAside()).isTrue();
+        assertThat(status(world, world.a).offsetMillis()).isEqualTo(YEAR.toMillis());
+        assertThat(status(world, world.b).setAside()).isFalse();
+
+        world.cluster.node(world.a).clockAhead = Duration.ZERO;
+        world.cluster.pass(POLL);
+        assertThat(status(world, world.a).setAside()).isFalse();
+    }
+
+    @Test
+    void aClockThatCreepsAwayIsSetAside() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+
+        for (int step = 1; step <= 20; step++) {
+            world.cluster.node(world.a).clockAhead = Duration.ofMillis(300L * step);
+            world.cluster.pass(POLL);
+            assertThat(millis(world, world.a)).isCloseTo(millis(world, world.b), within(1_000L));
+        }
+        assertThat(millis(world, world.a)).isEqualTo(millis(world, world.b));
+    }
+
+    @Test
+    void theFirstRequestAfterASuspendGoesByTheNewTime() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+        world.put("v", Duration.ofHours(1));
+
+        setAll(world.cluster, Duration.ofHours(8));
+
+        assertThat(world.values()).isEmpty();
+        assertThat(world.cluster.node(world.a).count("clock_moves_total")).isOne();
+    }
+
+    @Test
+    void aNodeThatStartsWithAWrongClockTakesTheTimeOfItsPeers() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+        world.put("v", MONTH);
+
+        world.cluster.node(world.a).clockAhead = YEAR;
+        world.cluster.node(world.a).start();
+        world.cluster.deliver();
+
+        assertThat(world.values()).containsExactly("v");
+        assertThat(millis(world, world.a)).isEqualTo(millis(world, world.b));
+    }
+
+    @Test
+    void aNodeThatStartsAloneServesOnlyWhatNeedsNoClock() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+        world.put("v", MONTH);
+        world.cluster.isolate(world.a.number());
+        world.cluster.node(world.a).start();
+
+        assertThat(ClientCalls.failure(world.get(world.a, 1, null)).kind()).isEqualTo(Failure.Kind.NODE_STARTING);
+        assertThat(ClientCalls.failure(ClientCalls.write(
+                                world.cluster, world.a, world.request(LifecycleWorld.KEY, "w", Bytes.EMPTY, MONTH, Mode.SLOPPY)))
+                        .toString())
+                .contains("confirmed the node's clock");
+
+        ClientCalls.wrote(world.cluster, world.a, ClientCalls.withW(LifecycleWorld.KEY, "lasting", "", 1, 1));
+        assertThat(ClientCalls.values(world.get(world.a, 1, null))).containsExactly("lasting");
+    }
+
+    @Test
+    void aNodeThatStaysAloneServesByItsOwnClockButForgetsNothing() {
+        LifecycleWorld world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        agree(world.cluster);
+        world.put("v", LifecycleWorld.LONGEST_LIFE);
+        world.cluster.isolate(world.a.number());
+        world.cluster.node(world.a).clockAhead = YEAR;
+        world.cluster.node(world.a).start();
+
+        world.cluster.pass(Timekeeper.PATIENCE.plusSeconds(10));
+
+        assertThat(status(world, world.a).trust()).isEqualTo(ClusterClock.Trust.ASSUMED);
+        assertThat(ClientCalls.values(world.get(world.a, 1, null))).isEmpty();
+        assertThat(world.cluster.node(world.a).storage.content(Table.DATA)).hasSize(1);
+
+        world.cluster.heal();
+        world.cluster.pass(POLL.multipliedBy(3));
+        assertThat(millis(world, world.a)).isEqualTo(millis(world, world.b));
+    }
+
+    @Test
+    void afterAllClocksWereAheadNewKeysGetThePresentTimeAndOldOnesKeepTheirOrder() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+        setAll(world.cluster, YEAR);
+        world.put("ahead", null);
+        long ahead = stampOf(world);
+
+        setAll(world.cluster, Duration.ZERO);
+        world.cluster.nodes().forEach(CoreNode::start);
+        world.cluster.pass(POLL);
+        world.put("later", null);
+
+        assertThat(stampOf(world)).isGreaterThan(ahead);
+        assertThat(HybridClock.millisOf(world.replica(world.a).hybridClock().last()))
+                .isCloseTo(millis(world, world.a), within(1_000L));
+    }
+
+    /** Returns what a consumer that began after the correction holds, once the value has expired by the right time. */
+    private static String copyAfterAnEarlyExpiry(FeedWorld world, boolean crashes) {
+        agree(world.cluster);
+        world.storeFor(60, world.a, world.b, world.c);
+        setAll(world.cluster, Duration.ofMinutes(10));
+        world.pass(3);
+        assertThat(world.catchUp()).isEmpty();
+
+        setAll(world.cluster, Duration.ZERO);
+        if (crashes) {
+            world.cluster.stopRegister(true);
+            world.pass(3);
+            world.cluster.nodes().forEach(CoreNode::start);
+            world.cluster.stopRegister(false);
+        }
+        world.pass(4);
+        assertThat(world.refusal()).isEqualTo(Failure.Kind.CURSOR_EXPIRED);
+
+        world.beginWithScan();
+        assertThat(world.catchUp()).isEqualTo("1");
+        world.skip(60);
+        return world.catchUp();
+    }
+
+    @Test
+    void aFeedReportsAnExpiryAgainThatItHasReportedByAWrongTime() {
+        assertThat(copyAfterAnEarlyExpiry(new FeedWorld(null), false)).isEmpty();
+
+        FeedWorld mistaken = new FeedWorld(ClockMistake.Z5_AN_EXPIRY_IS_LOGGED_ONLY_ONCE.with(new VersionRules((kept, dropped) -> {})));
+        assertThat(copyAfterAnEarlyExpiry(mistaken, false)).isEqualTo("1");
+    }
+
+    @Test
+    void theRepairOfAFeedSurvivesACrash() {
+        assertThat(copyAfterAnEarlyExpiry(new FeedWorld(null), true)).isEmpty();
+    }
+
+    @Test
+    void neitherOneWrongClockNorAShortStepBackExpiresACursor() {
+        FeedWorld world = new FeedWorld(null);
+        agree(world.cluster);
+        world.a.clockAhead = YEAR;
+        world.put(FeedWorld.KEY, "first");
+        world.pass(2);
+        assertThat(world.catchUp()).isEqualTo("first");
+
+        setAll(world.cluster, Duration.ofSeconds(-5));
+        world.pass(2);
+        world.put(FeedWorld.KEY, "second");
+        assertThat(world.catchUp()).isEqualTo("second");
+    }
+}
