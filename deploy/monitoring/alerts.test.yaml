@@ -334,3 +334,36 @@ tests:
             exp_annotations:
               summary: The cluster has had fewer nodes than it needs for 15 minutes.
               next: kvctl autoscale status
+  # The clock of a falls an hour behind. That of b is off for one scrape, and that of c by half a second, which is no alarm.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_clock_offset_seconds{job="quorate", instance="a"}', values: 0x4 -3600x9}
+      - {series: 'quorate_clock_offset_seconds{job="quorate", instance="b"}', values: 0x7 5 0x5}
+      - {series: 'quorate_clock_offset_seconds{job="quorate", instance="c"}', values: 0.5x14}
+      - {series: 'quorate_clock_moves_total{job="quorate", instance="a"}', values: 0x9 1x4}
+      - {series: 'quorate_link_clock_offset_seconds{job="quorate", instance="a"}', values: 1x4 60x9}
+    alert_rule_test:
+      - {alertname: QuorateClockWrong, eval_time: 4m}
+      - {alertname: QuorateTimeJumped, eval_time: 9m}
+      - {alertname: QuorateLinkClockWrong, eval_time: 4m}
+      - alertname: QuorateClockWrong
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The clock of a differs from those of the other nodes by over a second, or none of them has confirmed it.
+              next: kvctl cluster status
+      - alertname: QuorateTimeJumped
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The cluster's time has jumped, so values may have expired early or late.
+              next: kvctl cluster status --wide
+      - alertname: QuorateLinkClockWrong
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The time of a linked cluster differs from this one's by over two seconds.
+              next: kvctl link status

@@ -157,6 +157,26 @@ groups:
         annotations:
           summary: A link to another cluster is down, more than a minute behind, or cannot send some keys.
           next: kvctl link status
+      - alert: QuorateClockWrong
+        expr: abs(quorate_clock_offset_seconds) > 1 or quorate_clock_disagreement_seconds > 1 or quorate_clock_unconfirmed > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from those of the other nodes by over a second, or none of them has confirmed it."
+          next: kvctl cluster status
+      - alert: QuorateTimeJumped
+        expr: max by (job) (increase(quorate_clock_moves_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster's time has jumped, so values may have expired early or late.
+          next: kvctl cluster status --wide
+      - alert: QuorateLinkClockWrong
+        expr: max by (job) (quorate_link_clock_offset_seconds) > 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The time of a linked cluster differs from this one's by over two seconds.
+          next: kvctl link status
       - alert: QuorateNodesNeeded
         expr: max by (job) (quorate_scaling_needed_nodes - quorate_scaling_nodes) > 0
         for: 15m

@@ -88,7 +88,7 @@ class LinkCommandsTest {
                 .setDifferedKeys(2)
                 .addSkippedBuckets(Link.SkippedBucket.newBuilder().setName("eu").setReason("west lacks it"));
         nodesReport(
-                both.clone().setLag(millis(200)).setRoundTrip(millis(41)),
+                both.clone().setLag(millis(200)).setRoundTrip(millis(41)).setClockOffsetMillis(-90_000),
                 both.clone()
                         .setLag(millis(1_300))
                         .setComparedAgo(millis(180_000))
@@ -102,6 +102,8 @@ class LinkCommandsTest {
 
                 west: bucket eu is not sent: west lacks it
                 west: key /w== (base64) of bucket carts waits: too large
+                west: its time differs from this cluster's by -1m30s
+                  next: check the time synchronisation of the machines in both clusters
                 """, ""));
         assertThat(kvctl("link status -o json").out())
                 .contains(

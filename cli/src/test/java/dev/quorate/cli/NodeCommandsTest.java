@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.StorageProgress;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,6 +40,22 @@ class NodeCommandsTest {
         assertThat(kvctl("cluster status").out().replaceAll(" +", " "))
                 .startsWith("NODE STATE CLIENTS HOST OWNS LEADS UPTIME DISK BUSY PROBLEM\n")
                 .contains(" 3000 MiB ");
+    }
+
+    @Test
+    void clusterStatusNamesAWrongClock() {
+        GetNodeStatusResponse.Builder wrong = using(100)
+                .setClock(NodeClock.newBuilder()
+                        .setOffsetMillis(-2_500)
+                        .setProblem("its clock is behind")
+                        .setNext("set it"));
+        answers(wrong, wrong);
+        assertThat(kvctl("cluster status --wide").out())
+                .containsPattern("-2.5 s +- +clock, see below")
+                .contains("n2: its clock is behind. Next: set it.");
+
+        answers(wrong, wrong);
+        assertThat(kvctl("cluster status -o json").out()).contains("\"clockOffsetMillis\":-2500");
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
+import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.Problem;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Option;
                     + " the first owner. " + StorageReport.COLUMNS
                     + " BUSY is the busiest of a node's event loops. A node that is much slower than its peers limps: a line names the cause, and the exit code stays the same."
                     + " SHARE is the part of its keys that a node asks clients for: 0 while it limps, and growing for 30 s after that and after a start."
+                    + " CLOCK is how far the clock of a node's machine is ahead of the cluster's time. A line names a clock that is off by over a second."
                     + " If deleted data has waited for an hour or more, a line names the node or link"
                     + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. Exits with 5 if a node cannot be reached."
         })
@@ -42,7 +44,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
     /** Above this number, only views with a problem are listed, unless {@code --views} is set. */
     private static final int VIEWS_SHOWN = 25;
 
-    @Option(names = "--wide", description = "Add the columns DATA and SHARE.")
+    @Option(names = "--wide", description = "Add the columns DATA, CLOCK and SHARE.")
     private boolean wide;
 
     @Option(
@@ -74,6 +76,12 @@ public final class ClusterStatusCommand extends KvctlCommand {
 
         List<String> storageNotes() {
             return status == null ? List.of() : new StorageReport(status).notes(member.getId());
+        }
+
+        /** Null unless something is wrong with its time. */
+        @Nullable
+        NodeClock troubledClock() {
+            return status == null || status.getClock().getProblem().isEmpty() ? null : status.getClock();
         }
 
         /** Null unless it leaves the reads of some slots to other owners. */
@@ -138,8 +146,8 @@ public final class ClusterStatusCommand extends KvctlCommand {
         } else {
             Table table = new Table(
                             "NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DATA", "DISK", "BUSY",
-                            "SHARE", "PROBLEM")
-                    .onlyIf(wide, "DATA", "SHARE");
+                            "CLOCK", "SHARE", "PROBLEM")
+                    .onlyIf(wide, "DATA", "CLOCK", "SHARE");
             for (MemberReport entry : members) {
                 Member member = entry.member();
                 GetNodeStatusResponse status = entry.status();
@@ -158,6 +166,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         status == null ? "-" : new StorageReport(status).data(),
                         status == null ? "-" : new StorageReport(status).diskInFixedUnits(),
                         status == null ? "-" : busy(status.getLoopBusyPercentList()),
+                        status == null || !status.hasClock()
+                                ? "-"
+                                : ClockReport.offset(status.getClock().getOffsetMillis()),
                         fitness.share(member.getId()),
                         gravestProblem(entry, fitness));
             }
@@ -172,6 +183,11 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         printLine("");
                         printLine(line);
                     });
+                }
+                NodeClock clock = entry.troubledClock();
+                if (clock != null) {
+                    printLine("");
+                    printLine(ClockReport.line(entry.member().getId(), clock));
                 }
                 Recovery recovery = entry.recovery();
                 if (recovery != null) {
@@ -237,7 +253,10 @@ public final class ClusterStatusCommand extends KvctlCommand {
         if (entry.recovery() != null) {
             return "recovering, see below";
         }
-        return entry.status() != null && fitness.limps(entry.member().getId()) ? "limps, see below" : "-";
+        if (entry.status() != null && fitness.limps(entry.member().getId())) {
+            return "limps, see below";
+        }
+        return entry.troubledClock() == null ? "-" : "clock, see below";
     }
 
     /** Also asks a member that the answering node cannot reach: perhaps only the link between the two is broken. */
@@ -368,6 +387,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.addProperty("durability", status.getDurability());
             new StorageReport(status).addTo(json);
             fitness.addTo(json, member.getId());
+            if (status.hasClock()) {
+                ClockReport.addTo(json, status.getClock());
+            }
             if (status.hasRecovery()) {
                 json.addProperty("recoveringSlots", status.getRecovery().getRecoveringSlots());
                 json.addProperty("recoveryMillisLeft", status.getRecovery().getMillisLeft());

@@ -1,6 +1,7 @@
 package dev.quorate.cli.link;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.ClockReport;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
@@ -19,6 +20,9 @@ import java.util.OptionalLong;
 /** The links of a cluster, and the nodes that did not answer and may have waiting keys too. */
 public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> silent) {
     private static final int USERS_NAMED = 10;
+
+    /** Each cluster is within a second of its own clocks. */
+    private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
 
     public static LinkReport of(AdminConnection admin) {
         if (!Levels.allowLinks(ClusterChanges.cluster(admin))) {
@@ -67,6 +71,11 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
         }
         List<String> notes = notes();
         for (LinkSummary link : links) {
+            link.clockOffsetMillis()
+                    .filter(millis -> Math.abs(millis) > CLOCK_TOLERANCE_MILLIS)
+                    .ifPresent(millis -> notes.add(
+                            link.name() + ": its time differs from this cluster's by " + ClockReport.offset(millis)
+                                    + "\n  next: check the time synchronisation of the machines in both clusters"));
             if (link.followsUsers()) {
                 notes.add(link.name() + ": this cluster takes its users from there");
             } else if (link.leadsUsers()) {

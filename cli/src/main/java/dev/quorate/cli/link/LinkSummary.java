@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -87,6 +88,14 @@ public record LinkSummary(Map<String, Link> byNode) {
                 .max();
     }
 
+    /** By how much the other cluster's time is ahead, as the node sees it that differs most. */
+    Optional<Long> clockOffsetMillis() {
+        return reports()
+                .filter(Link::hasClockOffsetMillis)
+                .map(Link::getClockOffsetMillis)
+                .max(Comparator.comparingLong(Math::abs));
+    }
+
     /** Of the oldest comparison; empty until each node has completed one. */
     OptionalLong comparedMillisAgo() {
         return reports().allMatch(Link::hasComparedAgo)
@@ -161,6 +170,7 @@ public record LinkSummary(Map<String, Link> byNode) {
         json.addProperty("waitingKeys", waitingKeys());
         json.addProperty("sentBytesPerSecond", sentBytesPerSecond());
         roundTripMillis().ifPresent(millis -> json.addProperty("roundTripMillis", millis));
+        clockOffsetMillis().ifPresent(millis -> json.addProperty("clockOffsetMillis", millis));
         comparedMillisAgo().ifPresent(millis -> json.addProperty("comparedMillisAgo", millis));
         json.addProperty("differedKeys", differedKeys());
         json.addProperty("comparing", comparing());

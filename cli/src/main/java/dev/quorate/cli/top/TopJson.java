@@ -2,6 +2,7 @@ package dev.quorate.cli.top;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.util.Durations;
+import dev.quorate.cli.cluster.ClockReport;
 import dev.quorate.cli.cluster.FitnessReport;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
@@ -57,6 +58,9 @@ final class TopJson {
             json.addProperty("diskUsed", load.getDiskUsed());
             json.addProperty("liveDataBytes", load.getDataBytes());
             fitness.addTo(json, node.getId());
+            if (load.hasClock()) {
+                ClockReport.addTo(json, load.getClock());
+            }
             if (load.getDiskInUseBytes() > 0) {
                 json.addProperty("diskInUseBytes", load.getDiskInUseBytes());
             }
@@ -78,6 +82,9 @@ final class TopJson {
         json.addProperty("state", TopText.state(link));
         json.addProperty("lagSeconds", Durations.toSecondsAsDouble(link.getLag()));
         json.addProperty("waitingKeys", link.getWaitingKeys());
+        if (link.hasClockOffsetMillis()) {
+            json.addProperty("clockOffsetMillis", link.getClockOffsetMillis());
+        }
         return json;
     }
 

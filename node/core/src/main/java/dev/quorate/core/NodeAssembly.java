@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.fitness.FitnessMonitor;
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;

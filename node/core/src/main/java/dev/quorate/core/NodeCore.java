@@ -36,7 +36,11 @@ public final class NodeCore {
 
     /** @param clockRules by which the node finds the time, in place of those in {@code rules} */
     public NodeCore(
-            NodeConfig config, List<NodeEnvironment> loops, SafetyRules rules, RegisterRules registerRules, ClockRules clockRules) {
+            NodeConfig config,
+            List<NodeEnvironment> loops,
+            SafetyRules rules,
+            RegisterRules registerRules,
+            ClockRules clockRules) {
         this(config, NodeAssembly.of(config, loops, rules, registerRules, clockRules, UnaryOperator.identity()));
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -13,6 +12,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -66,6 +66,15 @@ public record NodeEnvironment(
         DeadlineWheel timers = new DeadlineWheel(clock, loop);
         metrics.gauge("deadlines_kept", "Pending timeouts", timers::size);
         PeerCalls peers = new PeerCalls(transport, timers, clock, metrics);
-        return new NodeContext(self, new CurrentRing(first), storage, peers, new ClusterClock(clock, metrics), loop, timers, random, metrics);
+        return new NodeContext(
+                self,
+                new CurrentRing(first),
+                storage,
+                peers,
+                new ClusterClock(clock, metrics),
+                loop,
+                timers,
+                random,
+                metrics);
     }
 }

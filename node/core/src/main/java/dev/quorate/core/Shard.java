@@ -1,7 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.runtime.ClusterClock;
-import java.util.function.BiConsumer;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.ChangeCoordinator;
 import dev.quorate.core.coordination.Coordinator;
@@ -41,6 +39,7 @@ import dev.quorate.core.replica.ScanPages;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Punctuality;
 import dev.quorate.core.scaling.WorkSample;
@@ -55,6 +54,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -330,7 +330,8 @@ public final class Shard {
     }
 
     private void answerPeer(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-        if (state == NodeState.OLD_COPY || request instanceof PeerRequest.ScanPage && !node.time().isKnown()) {
+        if (state == NodeState.OLD_COPY
+                || request instanceof PeerRequest.ScanPage && !node.time().isKnown()) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
         }
@@ -409,7 +410,8 @@ public final class Shard {
                 : PeerReply.Refused.OVERLOADED;
     }
 
-    private <A> CompletionStage<Result<A>> admitted(@Nullable Duration timeout, BiConsumer<Duration, Consumer<Result<A>>> operation) {
+    private <A> CompletionStage<Result<A>> admitted(
+            @Nullable Duration timeout, BiConsumer<Duration, Consumer<Result<A>>> operation) {
         CompletableFuture<Result<A>> stage = new CompletableFuture<>();
         monitor.called();
         Failure refused = refusal();

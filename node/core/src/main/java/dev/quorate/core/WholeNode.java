@@ -1,13 +1,12 @@
 package dev.quorate.core;
 
-import dev.quorate.core.runtime.Clock;
-import dev.quorate.core.membership.Timekeeper;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
+import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.BootRenewal;
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.Loops;
@@ -23,6 +22,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.runtime.BootSource;
+import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashSpans;
 import dev.quorate.core.storage.ShardEntries;

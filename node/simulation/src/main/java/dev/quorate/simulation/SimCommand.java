@@ -1,11 +1,11 @@
 package dev.quorate.simulation;
 
-import dev.quorate.simulation.plan.MixedPlans;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LimpingPlans;
 import dev.quorate.simulation.plan.LinkPlans;
+import dev.quorate.simulation.plan.MixedPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
@@ -212,7 +212,8 @@ public final class SimCommand extends SweepCommand {
             name = "mixed",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Run clusters in which features meet: wrong clocks, growth, links, damage, older copies, upgrades, types and feeds.")
+            description =
+                    "Run clusters in which features meet: wrong clocks, growth, links, damage, older copies, upgrades, types and feeds.")
     static final class OfMixed extends SweepCommand {
         OfMixed() {
             super("sim mixed", List.of("changes_", "clock_", "sim_", "tombstones_"));

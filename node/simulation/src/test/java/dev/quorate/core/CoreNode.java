@@ -1,9 +1,8 @@
 package dev.quorate.core;
 
-import dev.quorate.simulation.world.OwnClocks;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.replica.HintRules;
 import dev.quorate.core.replica.LifecycleRules;
@@ -13,6 +12,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.topology.RegisterRules;
+import dev.quorate.simulation.world.OwnClocks;
 import dev.quorate.simulation.world.Receiver;
 import dev.quorate.simulation.world.TestNode;
 import dev.quorate.simulation.world.Testbed;

@@ -1,6 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -23,6 +22,7 @@ import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -89,7 +89,8 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                         BucketCatalog catalog = committed.buckets();
                         for (Bucket bucket : catalog.buckets()) {
                             if (bucket.feed().isOn()) {
-                                catalog = catalog.with(bucket.withFeed(bucket.feed().restartedAfter(committed.version())));
+                                catalog = catalog.with(
+                                        bucket.withFeed(bucket.feed().restartedAfter(committed.version())));
                             }
                         }
                         BucketCatalog restarted = catalog;

@@ -119,7 +119,9 @@ class WrongClockTest {
 
         assertThat(ClientCalls.failure(world.get(world.a, 1, null)).kind()).isEqualTo(Failure.Kind.NODE_STARTING);
         assertThat(ClientCalls.failure(ClientCalls.write(
-                                world.cluster, world.a, world.request(LifecycleWorld.KEY, "w", Bytes.EMPTY, MONTH, Mode.SLOPPY)))
+                                world.cluster,
+                                world.a,
+                                world.request(LifecycleWorld.KEY, "w", Bytes.EMPTY, MONTH, Mode.SLOPPY)))
                         .toString())
                 .contains("confirmed the node's clock");
 
@@ -193,7 +195,8 @@ class WrongClockTest {
     void aFeedReportsAnExpiryAgainThatItHasReportedByAWrongTime() {
         assertThat(copyAfterAnEarlyExpiry(new FeedWorld(null), false)).isEmpty();
 
-        FeedWorld mistaken = new FeedWorld(ClockMistake.Z5_AN_EXPIRY_IS_LOGGED_ONLY_ONCE.with(new VersionRules((kept, dropped) -> {})));
+        FeedWorld mistaken = new FeedWorld(
+                ClockMistake.Z5_AN_EXPIRY_IS_LOGGED_ONLY_ONCE.with(new VersionRules((kept, dropped) -> {})));
         assertThat(copyAfterAnEarlyExpiry(mistaken, false)).isEqualTo("1");
     }
 

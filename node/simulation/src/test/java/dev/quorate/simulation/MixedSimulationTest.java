@@ -51,9 +51,12 @@ class MixedSimulationTest {
         LongFunction<Plan> plans = seed -> MixedPlans.plan(seed, mixture, 1);
 
         long seed = CatchingSeeds.of(MixedSimulationTest.class)
-                .find(mistake.name(), each -> Simulation.run(plans.apply(each), mistake.subject()).violations().stream()
-                        .anyMatch(violation -> !violation.invariant().equals(Violation.DEFECT)));
+                .find(
+                        mistake.name(),
+                        each -> Simulation.run(plans.apply(each), mistake.subject()).violations().stream()
+                                .anyMatch(violation -> !violation.invariant().equals(Violation.DEFECT)));
 
-        assertThat(Simulation.run(plans.apply(seed), new Subject()).violations()).isEmpty();
+        assertThat(Simulation.run(plans.apply(seed), new Subject()).violations())
+                .isEmpty();
     }
 }

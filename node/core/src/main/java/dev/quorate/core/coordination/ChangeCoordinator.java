@@ -176,8 +176,9 @@ public final class ChangeCoordinator {
                 throw new RefusedException(Failure.of(Failure.Kind.CHANGES_OFF).with("bucket", bucket.name()));
             }
             if (cursor != null && cursor.sinceRing() != feed.sinceRing()) {
-                throw new RefusedException(cursorExpired(
-                        "the feed was turned off, its bucket lost keys or was dropped, or the cluster's time went back, after the cursor was made"));
+                throw new RefusedException(
+                        cursorExpired(
+                                "the feed was turned off, its bucket lost keys or was dropped, or the cluster's time went back, after the cursor was made"));
             }
             int nowSeconds = local.nowSeconds();
             if (cursor != null && local.rules().changes().isTooOld(cursor.horizonSeconds(), feed, nowSeconds)) {

@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination;
 
-import dev.quorate.core.replica.ClockGate;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Bytes;
@@ -22,6 +21,7 @@ import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ClockGate;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
 import dev.quorate.core.replica.ReplicaSide;

@@ -426,7 +426,10 @@ final class HintPass {
     }
 
     private long oldest() {
-        return local.node().time().isAgreed() ? local.hybridClock().last() - HybridClock.ofMillis(config.window().toMillis()) : 0;
+        return local.node().time().isAgreed()
+                ? local.hybridClock().last()
+                        - HybridClock.ofMillis(config.window().toMillis())
+                : 0;
     }
 
     /** Stores the record without the hint, or removes it if it was kept only for that hint. */

@@ -1,6 +1,5 @@
 package dev.quorate.core.lifecycle;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
@@ -16,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the entries of the change log that are too old or have no feed any more, and the oldest ones when the log is full (changes.md X9). It is not

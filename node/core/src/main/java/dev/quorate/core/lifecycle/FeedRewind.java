@@ -91,7 +91,8 @@ final class FeedRewind {
                     .map(entry -> KeyHash.fromBytes(entry.key()))
                     .toList();
             repeatsPage = false;
-            RecordWalk.over(local, hashes, (index, lookup) -> meet(hashes.get(index), lookup), () -> passed(rest, page));
+            RecordWalk.over(
+                    local, hashes, (index, lookup) -> meet(hashes.get(index), lookup), () -> passed(rest, page));
         });
     }
 

@@ -44,7 +44,8 @@ public final class LinkGateway {
         // Leaves time for another owner, and for the way back.
         Duration each = timeout.dividedBy(3);
         if (request instanceof PeerRequest.Ping) {
-            answer.accept(new PeerReply.Pong(PeerReply.Pong.NO_DELAY, node.time().reading()));
+            answer.accept(
+                    new PeerReply.Pong(PeerReply.Pong.NO_DELAY, node.time().reading()));
         } else if (!from.isOf(node.ring().state().link(from.number()))) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (request instanceof PeerRequest.Replicate replicate && replicate.cause() == PeerRequest.Cause.LINK) {

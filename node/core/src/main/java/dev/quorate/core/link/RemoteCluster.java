@@ -1,6 +1,5 @@
 package dev.quorate.core.link;
 
-import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ClusterCatalog;
@@ -16,6 +15,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.UserCatalog;
+import dev.quorate.core.runtime.ClusterClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -52,7 +52,8 @@ final class ClockPoll {
     /** The two other times are of this node's monotonic clock. */
     void answered(ClockReading reading, long askedMillis, long answeredMillis) {
         walls.add(new OriginRange(reading.machineMillis() - answeredMillis, reading.machineMillis() - askedMillis));
-        OriginRange known = new OriginRange(reading.clusterMillis() - answeredMillis, reading.clusterMillis() - askedMillis);
+        OriginRange known =
+                new OriginRange(reading.clusterMillis() - answeredMillis, reading.clusterMillis() - askedMillis);
         if (reading.agreed() && (ofPeer == null || known.width() < ofPeer.width())) {
             ofPeer = known;
         }
@@ -72,9 +73,7 @@ final class ClockPoll {
 
     /** By how much the clocks that a majority needs differ at least; 0 if no majority has answered. */
     long disagreementMillis() {
-        return hasMajority()
-                ? Math.max(0, lowest(OriginRange::earliest) - highest(OriginRange::latest))
-                : 0;
+        return hasMajority() ? Math.max(0, lowest(OriginRange::earliest) - highest(OriginRange::latest)) : 0;
     }
 
     /** @param overdue whether a node that does not know the time has waited long enough */

@@ -43,7 +43,8 @@ public final class Timekeeper {
     private boolean polling;
 
     /** @param publisher passes a setting to the clocks of all loops */
-    public Timekeeper(NodeContext node, ClockRules rules, Consumer<TimeSetting> publisher, MembershipListener listener) {
+    public Timekeeper(
+            NodeContext node, ClockRules rules, Consumer<TimeSetting> publisher, MembershipListener listener) {
         this.node = node;
         this.clock = node.time();
         this.rules = rules;
@@ -52,9 +53,18 @@ public final class Timekeeper {
 
         Metrics metrics = node.metrics();
         this.moves = metrics.counter("clock_moves_total", "Times that the cluster's time moved by over a second");
-        metrics.gauge("clock_offset_millis", "How far the machine's clock is ahead of the cluster's time", () -> status.offsetMillis());
-        metrics.gauge("clock_disagreement_millis", "How far the clocks differ that a majority needs", () -> status.disagreementMillis());
-        metrics.gauge("clock_unconfirmed", "1 until other members have confirmed the time", () -> status.trust() == Trust.AGREED ? 0 : 1);
+        metrics.gauge(
+                "clock_offset_millis",
+                "How far the machine's clock is ahead of the cluster's time",
+                () -> status.offsetMillis());
+        metrics.gauge(
+                "clock_disagreement_millis",
+                "How far the clocks differ that a majority needs",
+                () -> status.disagreementMillis());
+        metrics.gauge(
+                "clock_unconfirmed",
+                "1 until other members have confirmed the time",
+                () -> status.trust() == Trust.AGREED ? 0 : 1);
     }
 
     public ClockStatus status() {
@@ -95,7 +105,10 @@ public final class Timekeeper {
         setting = answers.conclude(before, clock.nanos() - startedNanos >= PATIENCE.toNanos());
         long offsetMillis = setting.machineOriginMillis() - setting.originMillis();
         status = new ClockStatus(
-                setting.trust(), offsetMillis, Math.abs(offsetMillis) > setting.slackMillis(), answers.disagreementMillis());
+                setting.trust(),
+                offsetMillis,
+                Math.abs(offsetMillis) > setting.slackMillis(),
+                answers.disagreementMillis());
 
         long movedMillis = setting.originMillis() - before.originMillis();
         if (before.trust() != Trust.UNKNOWN && Math.abs(movedMillis) > ClusterClock.TOLERANCE_MILLIS) {
@@ -123,7 +136,9 @@ public final class Timekeeper {
         PollRound() {
             List<NodeId> electorate = rules.electorate(
                     node.self(), node.table().members().stream().map(Member::id).toList());
-            this.peers = electorate.stream().filter(member -> !member.equals(node.self())).toList();
+            this.peers = electorate.stream()
+                    .filter(member -> !member.equals(node.self()))
+                    .toList();
             this.answers = new ClockPoll(
                     clock.machineOriginMillis(), electorate.contains(node.self()), peers.size(), rules::clocksNeeded);
         }

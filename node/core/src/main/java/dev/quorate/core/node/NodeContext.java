@@ -1,6 +1,5 @@
 package dev.quorate.core.node;
 
-import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerCalls;
@@ -9,6 +8,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;

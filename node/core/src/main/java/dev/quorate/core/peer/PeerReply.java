@@ -1,6 +1,5 @@
 package dev.quorate.core.peer;
 
-import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -13,6 +12,7 @@ import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.VersionedObject;

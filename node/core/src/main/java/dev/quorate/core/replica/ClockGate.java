@@ -53,7 +53,9 @@ public final class ClockGate {
 
     /** Whether what was read must not be shown to a client. */
     public boolean refuses(@Nullable VersionedObject read) {
-        return !node.time().isKnown() && read != null && read.siblings().stream().anyMatch(Sibling::expires);
+        return !node.time().isKnown()
+                && read != null
+                && read.siblings().stream().anyMatch(Sibling::expires);
     }
 
     /** Counts a refusal. */
@@ -61,7 +63,9 @@ public final class ClockGate {
         refused.increment();
         return Failure.of(Failure.Kind.NODE_STARTING)
                 .with("node", node.self())
-                .with("cause", "this request depends on the time, and no other member has confirmed the node's clock yet."
-                        + " Start the other members, or wait: a minute after its start the node goes by its own clock");
+                .with(
+                        "cause",
+                        "this request depends on the time, and no other member has confirmed the node's clock yet."
+                                + " Start the other members, or wait: a minute after its start the node goes by its own clock");
     }
 }

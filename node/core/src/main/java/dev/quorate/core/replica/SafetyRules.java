@@ -1,8 +1,8 @@
 package dev.quorate.core.replica;
 
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.operation.Consistency;

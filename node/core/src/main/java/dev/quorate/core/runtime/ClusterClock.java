@@ -44,7 +44,8 @@ public final class ClusterClock implements Clock {
 
     public ClusterClock(Clock machine, Metrics metrics) {
         this.machine = machine;
-        this.notHeld = metrics.counter("clock_waits_refused_total", "Requests that could not wait for a poll of the clocks: too many");
+        this.notHeld = metrics.counter(
+                "clock_waits_refused_total", "Requests that could not wait for a poll of the clocks: too many");
     }
 
     @Override
@@ -96,7 +97,8 @@ public final class ClusterClock implements Clock {
     public boolean isCurrent() {
         return isKnown()
                 && (setting.slackMillis() == ANY_SLACK
-                        || machine.wallMillis() - monotonicMillis() - setting.machineOriginMillis() <= TOLERANCE_MILLIS);
+                        || machine.wallMillis() - monotonicMillis() - setting.machineOriginMillis()
+                                <= TOLERANCE_MILLIS);
     }
 
     /** @param request makes the first loop poll the members, and then {@link #set} this clock */

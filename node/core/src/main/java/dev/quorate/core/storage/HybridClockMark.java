@@ -25,12 +25,15 @@ public final class HybridClockMark {
         static StoredMark decode(Bytes stored) {
             ByteBuffer in = ByteBuffer.wrap(stored.unsafeArray());
             long hybridTime = in.getLong();
-            return in.hasRemaining() ? new StoredMark(hybridTime, in.getInt(), in.getInt()) : new StoredMark(hybridTime, 0, 0);
+            return in.hasRemaining()
+                    ? new StoredMark(hybridTime, in.getInt(), in.getInt())
+                    : new StoredMark(hybridTime, 0, 0);
         }
 
         Bytes encode() {
             boolean hasFeeds = feedSeconds != 0 || rewoundSeconds != 0;
-            ByteBuffer out = ByteBuffer.allocate(Long.BYTES + (hasFeeds ? 2 * Integer.BYTES : 0)).putLong(hybridTime);
+            ByteBuffer out = ByteBuffer.allocate(Long.BYTES + (hasFeeds ? 2 * Integer.BYTES : 0))
+                    .putLong(hybridTime);
             return Bytes.owning((hasFeeds ? out.putInt(feedSeconds).putInt(rewoundSeconds) : out).array());
         }
 

@@ -38,7 +38,8 @@ class ClockPollTest {
             ClockPoll poll = poll(members, clocks[0]);
             for (int peer = 1; peer < members; peer++) {
                 if (random.nextInt(4) != 0) {
-                    poll.answered(new ClockReading(clocks[peer], 0, false), -random.nextLong(250), random.nextLong(250));
+                    poll.answered(
+                            new ClockReading(clocks[peer], 0, false), -random.nextLong(250), random.nextLong(250));
                 }
             }
 
@@ -48,8 +49,10 @@ class ClockPollTest {
 
     @Test
     void theTimeFollowsAMajorityInBothDirections() {
-        assertThat(poll(3, 0, YEAR, YEAR).conclude(RUNNING, false).originMillis()).isEqualTo(YEAR);
-        assertThat(poll(3, -YEAR, -YEAR).conclude(RUNNING, false).originMillis()).isEqualTo(-YEAR);
+        assertThat(poll(3, 0, YEAR, YEAR).conclude(RUNNING, false).originMillis())
+                .isEqualTo(YEAR);
+        assertThat(poll(3, -YEAR, -YEAR).conclude(RUNNING, false).originMillis())
+                .isEqualTo(-YEAR);
         assertThat(poll(1, YEAR).conclude(RUNNING, false).originMillis()).isEqualTo(YEAR);
     }
 
@@ -67,14 +70,20 @@ class ClockPollTest {
         ClockPoll poll = poll(5, YEAR);
         poll.answered(new ClockReading(-YEAR, 0, true), -20, 20);
 
-        assertThat(poll.conclude(STARTING, false)).extracting(TimeSetting::trust, TimeSetting::originMillis).containsExactly(Trust.AGREED, 0L);
+        assertThat(poll.conclude(STARTING, false))
+                .extracting(TimeSetting::trust, TimeSetting::originMillis)
+                .containsExactly(Trust.AGREED, 0L);
     }
 
     @Test
     void startingNodesThatDisagreeWaitForTheOthersAndThenTakeTheEarlierTime() {
         assertThat(poll(3, YEAR, 0).conclude(STARTING, false).trust()).isEqualTo(Trust.UNKNOWN);
-        assertThat(poll(3, YEAR, 0).conclude(STARTING, true)).extracting(TimeSetting::trust, TimeSetting::originMillis).containsExactly(Trust.ASSUMED, 0L);
-        assertThat(poll(2, YEAR, 0).conclude(STARTING, false)).extracting(TimeSetting::trust, TimeSetting::originMillis).containsExactly(Trust.AGREED, 0L);
+        assertThat(poll(3, YEAR, 0).conclude(STARTING, true))
+                .extracting(TimeSetting::trust, TimeSetting::originMillis)
+                .containsExactly(Trust.ASSUMED, 0L);
+        assertThat(poll(2, YEAR, 0).conclude(STARTING, false))
+                .extracting(TimeSetting::trust, TimeSetting::originMillis)
+                .containsExactly(Trust.AGREED, 0L);
     }
 
     @Test
@@ -84,7 +93,8 @@ class ClockPollTest {
         assertThat(poll.conclude(STARTING, false).trust()).isEqualTo(Trust.ASSUMED);
 
         poll.abstained();
-        assertThat(poll.conclude(STARTING, false)).isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.ANY_SLACK));
+        assertThat(poll.conclude(STARTING, false))
+                .isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.ANY_SLACK));
     }
 
     @Test

@@ -298,9 +298,10 @@ public final class NodeProcess implements AutoCloseable {
                         new InspectGrpcService(core, context.defects()),
                         new RepairGrpcService(self, core),
                         changes.around(new BucketGrpcService(core)),
-                        new AutoscaleGrpcService(self, core.whole(), context.clock()),
+                        new AutoscaleGrpcService(
+                                self, core.whole(), core.whole().clock()),
                         changes.around(new UserGrpcService(
-                                core.whole().topology(), context.clock(), security::knowsAdminCertificates)),
+                                core.whole().topology(), core.whole().clock(), security::knowsAdminCertificates)),
                         new FoundingGrpcService(cluster, core.whole().ring(), true),
                         changes.around(
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),

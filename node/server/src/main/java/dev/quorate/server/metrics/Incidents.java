@@ -56,6 +56,10 @@ public final class Incidents {
                 "tls_connections_refused_total",
                 "Connections were refused, because they did not use TLS or had a wrong certificate.",
                 "kvctl cluster status"),
+        TIME_MOVED(
+                "clock_moves_total",
+                "The cluster's time has jumped, as after a suspend or when most clocks are set. The node's log says how far.",
+                "kvctl cluster status --wide"),
         DOT_CONFLICT(
                 "dot_conflict_total",
                 "Two values had the same version. A node may have started from a copy of a data directory.",

@@ -21,6 +21,7 @@ public final class NodeMetrics {
             "hint_passes",
             "hint_senders",
             "link_buckets_not_carried",
+            "link_clock_offset_millis",
             "link_lag_seconds",
             "link_users_behind",
             "links_down",

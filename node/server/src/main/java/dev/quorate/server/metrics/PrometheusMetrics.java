@@ -36,6 +36,9 @@ final class PrometheusMetrics {
 
     /** These are published only in the conventional unit. */
     private static final Map<String, Renamed> CONVERTED = Map.of(
+            "clock_disagreement_millis", new Renamed("clock_disagreement_seconds", 1e3),
+            "clock_offset_millis", new Renamed("clock_offset_seconds", 1e3),
+            "link_clock_offset_millis", new Renamed("link_clock_offset_seconds", 1e3),
             "delay_disk_micros", new Renamed("delay_disk_seconds", 1e6),
             "delay_network_micros", new Renamed("delay_network_seconds", 1e6),
             "delay_pauses_micros", new Renamed("delay_pauses_seconds", 1e6),

@@ -144,6 +144,14 @@ final class Dashboard {
                     NODE + " network",
                     "quorate_delay_network_seconds{}"),
             new Panel(
+                    "Clocks",
+                    "s",
+                    "How far a node's clock is ahead of the cluster's time, and how far that of a linked cluster differs. Next: kvctl cluster status",
+                    NODE,
+                    "quorate_clock_offset_seconds{}",
+                    NODE + " link",
+                    "quorate_link_clock_offset_seconds{} > 0"),
+            new Panel(
                     "Wait of client requests",
                     "s",
                     "Before their start. Grows when more arrive than a node has time for.",

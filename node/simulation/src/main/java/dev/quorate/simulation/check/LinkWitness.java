@@ -1,6 +1,5 @@
 package dev.quorate.simulation.check;
 
-import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.peer.PeerReply;
@@ -9,6 +8,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.world.ClusterObserver;
+import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimMachine;
 import dev.quorate.simulation.world.SimProcess;
@@ -62,7 +62,9 @@ public final class LinkWitness implements ClusterObserver {
             long copies = durableCopies(sent.key(), sent.object());
             // While the replicas are raised, the answer may belong to a request from before that began.
             ClusterSpec spec = cluster.settings().spec();
-            int w = spec.grows() ? spec.firstReplicas().defaultBucket() / 2 + 1 : cluster.setup().w();
+            int w = spec.grows()
+                    ? spec.firstReplicas().defaultBucket() / 2 + 1
+                    : cluster.setup().w();
             if (copies + lostDisks < w) {
                 findings.violated(
                         Violation.NOT_DURABLE,

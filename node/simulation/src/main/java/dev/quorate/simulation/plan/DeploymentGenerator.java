@@ -75,7 +75,8 @@ public final class DeploymentGenerator {
         Deployment usual = base.first().deployment();
         Deployment upgrading =
                 new Deployment(usual.datacenters(), formerLevel, addUpgrade(), usual.localPercent(), usual.lifecycle());
-        return base.withCluster(base.first().withDeployment(upgrading).withFaults(faults).withChanges(changes));
+        return base.withCluster(
+                base.first().withDeployment(upgrading).withFaults(faults).withChanges(changes));
     }
 
     private Plan withWorkloads(Plan plan) {

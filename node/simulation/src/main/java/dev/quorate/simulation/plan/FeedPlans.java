@@ -114,7 +114,8 @@ public final class FeedPlans {
 
     /** Adds consumers that follow two buckets all the time. */
     static Plan withConsumers(Plan plan) {
-        return new FeedPlans(plan.seed(), plan.first().mostLoops()).withFeeds(plan, FeedSchedule.AWAKE, RETENTION_SECONDS);
+        return new FeedPlans(plan.seed(), plan.first().mostLoops())
+                .withFeeds(plan, FeedSchedule.AWAKE, RETENTION_SECONDS);
     }
 
     /** The workload comes first, since it lets time pass before the faults begin. */

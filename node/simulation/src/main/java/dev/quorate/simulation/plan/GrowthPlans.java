@@ -171,16 +171,15 @@ public final class GrowthPlans {
                 shape.replicas,
                 writes,
                 repair,
-                new Deployment(
-                        datacenters,
-                        Feature.LATEST_LEVEL,
-                        0,
-                        twoSites ? 40 : 0,
-                        lifecycle),
+                new Deployment(datacenters, Feature.LATEST_LEVEL, 0, twoSites ? 40 : 0, lifecycle),
                 TUNING);
         if (linked) {
             builder.addCluster(
-                    random.pick(List.of(1, 3)), 3, writes, new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, lifecycle), TUNING);
+                    random.pick(List.of(1, 3)),
+                    3,
+                    writes,
+                    new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, lifecycle),
+                    TUNING);
         }
     }
 

@@ -80,8 +80,8 @@ public final class MixedPlans {
             builder.addFaults(random.between(0, 1), List.of(Fault.Kind.LINE_CUT));
             links = builder.links(LinkSpec.Shape.MESH, true, false);
         }
-        Plan plan = withTypesAndFeeds(builder.build(
-                links, List.of(builder.roamingClients(10), new ExpiryWorkload(builder.moments(40)))));
+        Plan plan = withTypesAndFeeds(
+                builder.build(links, List.of(builder.roamingClients(10), new ExpiryWorkload(builder.moments(40)))));
         for (ClusterSpec cluster : plan.clusters()) {
             plan = plan.withCluster(WrongClocks.add(cluster, Fault.Kind.WRONG_CLOCK, random));
         }
@@ -91,12 +91,14 @@ public final class MixedPlans {
     private Plan allClocksWrong() {
         addCluster(List.of(1, 2, 3, 3, 4));
         Plan plan = builder.build(LinkSpec.NONE, List.of(builder.roamingClients(20)));
-        return FeedPlans.withConsumers(plan.withCluster(WrongClocks.add(plan.first(), Fault.Kind.ALL_CLOCKS_WRONG, random)));
+        return FeedPlans.withConsumers(
+                plan.withCluster(WrongClocks.add(plan.first(), Fault.Kind.ALL_CLOCKS_WRONG, random)));
     }
 
     private Plan upgrade() {
         addCluster(List.of(3, 3, 4, 5));
-        Plan plan = builder.build(LinkSpec.NONE, List.of(builder.roamingClients(10), new ExpiryWorkload(builder.moments(20))));
+        Plan plan = builder.build(
+                LinkSpec.NONE, List.of(builder.roamingClients(10), new ExpiryWorkload(builder.moments(20))));
         // Release 1.0.0 has this level.
         return new DeploymentGenerator(withTypesAndFeeds(plan)).upgradingFrom(Feature.CHANGES.level());
     }

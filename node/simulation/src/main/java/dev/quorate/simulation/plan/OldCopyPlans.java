@@ -32,7 +32,8 @@ public final class OldCopyPlans {
     static Plan plan(long seed, boolean expires, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "old copy", 0);
         PlanBuilder builder = new PlanBuilder(seed, random, CHAOS, mostLoops);
-        builder.addCluster(random.pick(List.of(3, 4, 4, 5)), 3, Mode.STRICT, expires ? Deployment.WITH_EXPIRY : LATEST, TUNING);
+        builder.addCluster(
+                random.pick(List.of(3, 4, 4, 5)), 3, Mode.STRICT, expires ? Deployment.WITH_EXPIRY : LATEST, TUNING);
         long copiedAt = random.between(SECOND, 3 * SECOND);
         long age = random.between(SECOND / 10, 2 * SECOND);
         builder.addFault(1, Fault.Kind.RECOVERED_COPY, copiedAt, age);

@@ -51,7 +51,17 @@ final class WrongClocks {
         return cluster.withFaults(faults);
     }
 
-    private static Fault fault(int number, Fault.Kind kind, long atNanos, long durationNanos, int machine, SimRandom random) {
-        return new Fault(number, kind, atNanos, durationNanos, machine, machine, 0, random.nextDouble(), random.nextInt(1 << 30));
+    private static Fault fault(
+            int number, Fault.Kind kind, long atNanos, long durationNanos, int machine, SimRandom random) {
+        return new Fault(
+                number,
+                kind,
+                atNanos,
+                durationNanos,
+                machine,
+                machine,
+                0,
+                random.nextDouble(),
+                random.nextInt(1 << 30));
     }
 }

@@ -144,7 +144,8 @@ final class FeedClients implements Workload.Clients {
         await(
                 "I43",
                 () -> cluster.serving().stream()
-                        .filter(process -> process.storage().content(Table.CHANGES).keySet().stream().anyMatch(this::mustGo)
+                        .filter(process -> process.storage().content(Table.CHANGES).keySet().stream()
+                                        .anyMatch(this::mustGo)
                                 || process.anyShard(shard ->
                                         shard.replica().changes().table().bytes() != 0))
                         .findFirst()

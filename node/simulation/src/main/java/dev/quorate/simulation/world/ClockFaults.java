@@ -30,7 +30,8 @@ final class ClockFaults {
     private boolean allWrong;
     private boolean watching;
 
-    ClockFaults(NodeSettings settings, ChaosCalendar calendar, MachineRoom room, AgreedRing ring, Situations situations) {
+    ClockFaults(
+            NodeSettings settings, ChaosCalendar calendar, MachineRoom room, AgreedRing ring, Situations situations) {
         this.settings = settings;
         this.calendar = calendar;
         this.room = room;
@@ -44,7 +45,8 @@ final class ClockFaults {
 
     /** Half of the errors are below ten minutes, and one in eighteen is over a year. */
     private static long errorMillis(Fault fault) {
-        long millis = (long) (LEAST_MILLIS * StrictMath.pow(MOST_MILLIS / LEAST_MILLIS, fault.intensity() * fault.intensity()));
+        long millis = (long)
+                (LEAST_MILLIS * StrictMath.pow(MOST_MILLIS / LEAST_MILLIS, fault.intensity() * fault.intensity()));
         return fault.pick() % 2 == 0 ? millis : -millis;
     }
 

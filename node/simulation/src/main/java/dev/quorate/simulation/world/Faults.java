@@ -308,7 +308,9 @@ final class Faults {
         SimDisk copy = machine.disk().copy();
         copy.declareOldCopy(true);
         calendar.later(fault, () -> {
-            redundantDisks.afterRecovering(copy).ifPresent(disk -> startOn(machine, disk, fault.lasting(fault.durationNanos() / 20)));
+            redundantDisks
+                    .afterRecovering(copy)
+                    .ifPresent(disk -> startOn(machine, disk, fault.lasting(fault.durationNanos() / 20)));
         });
     }
 

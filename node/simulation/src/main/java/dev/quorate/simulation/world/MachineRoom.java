@@ -1,10 +1,10 @@
 package dev.quorate.simulation.world;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -188,8 +188,13 @@ public final class MachineRoom {
                     lines.transportOf(settings.spec().number(), process, each)));
         }
         NodeCore core = new NodeCore(
-                settings.of(process.identity(), machine.disk().admitted()), ports, rules, subject.registerRules(),
-                settings.goesByOwnClocks() || machine.supportedLevel() < Feature.LATEST_LEVEL ? new OwnClocks() : rules.clocks());
+                settings.of(process.identity(), machine.disk().admitted()),
+                ports,
+                rules,
+                subject.registerRules(),
+                settings.goesByOwnClocks() || machine.supportedLevel() < Feature.LATEST_LEVEL
+                        ? new OwnClocks()
+                        : rules.clocks());
         process.run(core, machine.supportedLevel());
         observer.started(process);
         core.whole().ring().onChange((before, now) -> {

@@ -141,7 +141,9 @@ public final class NodeSettings {
      */
     boolean goesByOwnClocks() {
         boolean differ = setup.skewMillis() > Deployment.SKEW_MILLIS || spec.has(Fault.Kind.CLOCK_JUMP);
-        return differ && !deployment.expires() && (deployment.collects() || setup.random("own clocks", 0).chance(0.5));
+        return differ
+                && !deployment.expires()
+                && (deployment.collects() || setup.random("own clocks", 0).chance(0.5));
     }
 
     /** The number of event loops of a process that starts now. */

@@ -33,8 +33,14 @@ public interface Receiver {
         return new Receiver() {
             @Override
             public void onRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-                router.onPeerRequest(from, request, timeout, reply -> answer.accept(
-                        !tellsTime && reply instanceof PeerReply.Pong pong ? new PeerReply.Pong(pong.delayNanos(), null) : reply));
+                router.onPeerRequest(
+                        from,
+                        request,
+                        timeout,
+                        reply -> answer.accept(
+                                !tellsTime && reply instanceof PeerReply.Pong pong
+                                        ? new PeerReply.Pong(pong.delayNanos(), null)
+                                        : reply));
             }
 
             @Override

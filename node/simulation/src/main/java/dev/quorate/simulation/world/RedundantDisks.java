@@ -80,7 +80,9 @@ final class RedundantDisks {
 
     private long ringOf(SimDisk disk) {
         Bytes ring = disk.table(Table.META).get(Bytes.utf8("ring"));
-        return (ring == null ? settings.genesis() : RingCodec.decode(ring)).version().packed();
+        return (ring == null ? settings.genesis() : RingCodec.decode(ring))
+                .version()
+                .packed();
     }
 
     private boolean allRun(Predicate<SimProcess> condition) {

@@ -173,6 +173,9 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                 .setUsersBehind(status.users().isBehind())
                 .setComparing(comparing.active())
                 .setComparedPercent(comparing.percent());
+        if (status.clockOffset() != null) {
+            message.setClockOffsetMillis(status.clockOffset().toMillis());
+        }
         if (status.roundTrip() != null) {
             message.setRoundTrip(ProtoValues.duration(status.roundTrip().toNanos()));
         }

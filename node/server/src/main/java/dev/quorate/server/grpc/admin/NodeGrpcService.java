@@ -23,6 +23,7 @@ import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.monitoring.ClockMessages;
 import dev.quorate.server.grpc.monitoring.LoopFitness;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.lmdb.StorageStats;
@@ -103,6 +104,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setDiskFreeBytes(stored.freeDiskBytes())
                 .setDurability("sync")
                 .setFitness(fitness)
+                .setClock(ClockMessages.of(core.whole().timekeeper().status()))
                 .setMonitoringAddress(monitoringAddress)
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());

@@ -72,6 +72,7 @@ public final class NodeReport {
                 .setDataBytes(metrics.value("storage_live_bytes"))
                 .setDiskInUseBytes(metrics.value("storage_disk_in_use_bytes"))
                 .setDiskUsed(diskUsed())
+                .setClock(ClockMessages.of(core.whole().timekeeper().status()))
                 .setFitness(LoopFitness.sum(
                         loops.stream().map(LoopFindings::fitness).toList()));
         if (rates.p99Nanos() > 0) {
@@ -98,11 +99,14 @@ public final class NodeReport {
     }
 
     private static LinkLoad.Builder link(LinkStatus link) {
-        return LinkLoad.newBuilder()
+        LinkLoad.Builder load = LinkLoad.newBuilder()
                 .setName(link.link().name())
                 .setState(stateOf(link))
                 .setLag(Durations.fromNanos(link.sending().lag().toNanos()))
                 .setWaitingKeys(link.sending().waitingKeys());
+        return link.clockOffset() == null
+                ? load
+                : load.setClockOffsetMillis(link.clockOffset().toMillis());
     }
 
     public static LinkState stateOf(LinkStatus link) {
@@ -129,6 +133,11 @@ public final class NodeReport {
         if (load.getFitness().hasLimp()) {
             Limp limp = load.getFitness().getLimp();
             load.addProblems(Overview.limp(limp.getText(), limp.getNext()));
+        }
+        if (!load.getClock().getProblem().isEmpty() && core.state() != NodeState.STARTING) {
+            load.addProblems(Overview.condition(
+                    "The node has a problem with the time: " + load.getClock().getProblem() + ".",
+                    load.getClock().getNext()));
         }
         if (metrics.value("storage_warnings") > 0) {
             load.addProblems(Overview.condition(

@@ -159,7 +159,7 @@ record Overview(
                 byName.merge(
                         link.getName(),
                         link,
-                        (one, other) -> one.toBuilder()
+                        (one, other) -> withLargerOffset(one, other).toBuilder()
                                 // The states are numbered from the best to the worst.
                                 .setStateValue(Math.max(one.getStateValue(), other.getStateValue()))
                                 .setLag(
@@ -171,6 +171,13 @@ record Overview(
             }
         }
         return List.copyOf(byName.values());
+    }
+
+    private static LinkLoad withLargerOffset(LinkLoad one, LinkLoad other) {
+        return one.hasClockOffsetMillis()
+                        && Math.abs(one.getClockOffsetMillis()) >= Math.abs(other.getClockOffsetMillis())
+                ? one
+                : other;
     }
 
     /** The gravest first. */
@@ -201,6 +208,12 @@ record Overview(
             } else if (link.getLag().getSeconds() > LINK_BEHIND.toSeconds()) {
                 all.add(condition(
                         "The link to " + link.getName() + " is more than a minute behind.", "kvctl link status"));
+            }
+            if (Math.abs(link.getClockOffsetMillis()) > ClockMessages.LINK_TOLERANCE_MILLIS) {
+                all.add(condition(
+                        "The time of " + link.getName() + " is " + ClockMessages.offset(link.getClockOffsetMillis())
+                                + ".",
+                        ClockMessages.SYNCHRONISE));
             }
         }
         reports.forEach((id, load) -> load.getProblemsList()

@@ -1,14 +1,18 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.core.membership.ClockStatus;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Heartbeat;
+import dev.quorate.core.runtime.ClusterClock;
+import dev.quorate.proto.admin.v1.NodeClock;
+import dev.quorate.server.grpc.monitoring.ClockMessages;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what this node finds out about the state of the others. Changes are rare: it probes a member every two seconds at most. */
+/** Logs what this node finds out about the state of the others, and about its clock. Changes are rare: it probes a member every two seconds at most. */
 public final class MembershipLog implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipLog.class);
 
@@ -27,6 +31,30 @@ public final class MembershipLog implements MembershipListener {
             case LOCAL_UNREACHABLE -> LOG.warn("{} is {}, was {}", member, now, before);
             case DOWN -> LOG.warn("{} is DOWN, accused by {}, was {}", member, accusers, before);
         }
+    }
+
+    @Override
+    public void clockJudged(ClockStatus before, ClockStatus now) {
+        NodeClock clock = ClockMessages.of(now);
+        if (!clock.getProblem().isEmpty()) {
+            LOG.warn(
+                    "this node has a problem with the time: {}. Next: {}. See docs/clocks.md",
+                    clock.getProblem(),
+                    clock.getNext());
+        } else if (before.trust() != ClusterClock.Trust.UNKNOWN) {
+            LOG.info("the clock of this node agrees with the cluster's time");
+        }
+    }
+
+    @Override
+    public void timeMoved(long millis) {
+        LOG.warn(
+                "the cluster's time has moved {} by {}, as after a suspend or when clocks are set. {}. See docs/clocks.md",
+                millis < 0 ? "back" : "forward",
+                ClockMessages.amount(millis),
+                millis < 0
+                        ? "Values expire later by as much, and the cursors of change feeds may expire"
+                        : "Values expire by the new time");
     }
 
     @Override

@@ -27,7 +27,9 @@ final class PongCodec {
     static PeerReply.Pong decode(Pong message) {
         PeerClocks clocks = message.getClocks();
         return new PeerReply.Pong(
-                message.hasDelayMicros() ? 1000 * Integer.toUnsignedLong(message.getDelayMicros()) : PeerReply.Pong.NO_DELAY,
+                message.hasDelayMicros()
+                        ? 1000 * Integer.toUnsignedLong(message.getDelayMicros())
+                        : PeerReply.Pong.NO_DELAY,
                 message.hasClocks()
                         ? new ClockReading(clocks.getMachineMillis(), clocks.getClusterMillis(), clocks.getAgreed())
                         : null);

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.peer;
 
-import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,6 +47,7 @@ import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingUpdate.RingDelta;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CausalContext;
