@@ -137,8 +137,8 @@ final class ClusterWitness implements ClusterObserver {
     }
 
     @Override
-    public void answeredLink(PeerRequest request, PeerReply reply) {
-        links.answeredLink(request, reply);
+    public void answeredLink(PeerRequest request, PeerReply reply, RingState ringAtRequest) {
+        links.answeredLink(request, reply, ringAtRequest);
     }
 
     @Override

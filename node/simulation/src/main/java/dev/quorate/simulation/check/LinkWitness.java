@@ -4,6 +4,8 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.VersionedObject;
@@ -54,24 +56,29 @@ public final class LinkWitness implements ClusterObserver {
     }
 
     @Override
-    public void answeredLink(PeerRequest request, PeerReply reply) {
+    public void answeredLink(PeerRequest request, PeerReply reply, RingState ringAtRequest) {
         // In a cluster that collects, the record may be gone by the time of the answer.
         if (request instanceof PeerRequest.Replicate sent
                 && reply instanceof PeerReply.Replicated
                 && !cluster.deployment().collects()) {
             long copies = durableCopies(sent.key(), sent.object());
-            // While the replicas are raised, the answer may belong to a request from before that began.
-            ClusterSpec spec = cluster.settings().spec();
-            int w = spec.grows()
-                    ? spec.firstReplicas().defaultBucket() / 2 + 1
-                    : cluster.setup().w();
-            if (copies + lostDisks < w) {
+            if (copies + lostDisks < writeQuorum(ringAtRequest)) {
                 findings.violated(
                         Violation.NOT_DURABLE,
                         sent.key().toString(),
                         "acknowledged to a link with " + copies + " copies on disk");
             }
         }
+    }
+
+    /** In a cluster whose replicas are raised, the first bucket has its final quorum only once the reads have switched. */
+    private int writeQuorum(RingState ring) {
+        ClusterSpec spec = cluster.settings().spec();
+        Bucket bucket = ring.buckets().named(Bucket.DEFAULT_NAME);
+        if (!spec.grows() || bucket != null && bucket.n() == cluster.setup().n()) {
+            return cluster.setup().w();
+        }
+        return spec.firstReplicas().defaultBucket() / 2 + 1;
     }
 
     private long durableCopies(Key key, VersionedObject object) {

@@ -42,8 +42,8 @@ public interface ClusterObserver {
     /** The process answers a peer. */
     default void answered(SimProcess process, PeerRequest request, PeerReply reply) {}
 
-    /** A node answers a linked cluster. */
-    default void answeredLink(PeerRequest request, PeerReply reply) {}
+    /** A node answers a linked cluster. It had {@code ringAtRequest} when the request was sent. */
+    default void answeredLink(PeerRequest request, PeerReply reply, RingState ringAtRequest) {}
 
     /** The process answers the ping of a peer's loop, whose other requests go to {@code serving}. */
     default void answersPing(SimProcess process, SimEventLoop serving) {}

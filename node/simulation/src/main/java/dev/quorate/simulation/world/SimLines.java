@@ -8,6 +8,7 @@ import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -160,9 +161,10 @@ public final class SimLines {
                             .ifPresent(first -> first.failed(PeerCalls.CallFailure.TIMEOUT)));
             int line = lineOf(home, cluster);
             SimProcess gateway = Objects.requireNonNull(gateways.get(cluster));
+            RingState ringAtRequest = gateway.ring();
             Consumer<PeerReply> answer = reply -> {
                 long ring = gateway.ring().version().packed();
-                cluster(cluster).observer().answeredLink(request, reply);
+                cluster(cluster).observer().answeredLink(request, reply, ringAtRequest);
                 carry(
                         line,
                         () -> loop.run(() -> {
