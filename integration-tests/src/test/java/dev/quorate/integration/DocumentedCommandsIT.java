@@ -42,6 +42,7 @@ final class DocumentedCommandsIT {
     void misspeltCommandsAndOptionsAreFound() {
         assertThat(unknownWords("kvctl -e a:7400 cluster state")).containsExactly("state");
         assertThat(unknownWords("kvctl cluster commit --wai")).containsExactly("--wai");
+        assertThat(unknownWords("kvctl bench --transport pipeline restar")).containsExactly("restar");
     }
 
     private static SortedSet<String> documentedCommands() throws IOException {
@@ -63,13 +64,18 @@ final class DocumentedCommandsIT {
         List<String> words = List.of(line.replaceFirst(" -- .*", "").split(" +"));
         CommandLine command = PROGRAMS.get(words.get(0));
         List<String> unknown = new ArrayList<>();
+        boolean isValue = false;
         for (String word : words.subList(1, words.size())) {
+            boolean maybeCommand = !isValue;
+            isValue = false;
             if (word.matches("--?[A-Za-z].*")) {
                 OptionSpec option = command.getCommandSpec().optionsMap().get(word);
                 if (option == null || option.hidden()) {
                     unknown.add(word);
+                } else {
+                    isValue = option.arity().min() > 0;
                 }
-            } else if (!command.getSubcommands().isEmpty() && word.matches("[a-z][a-z-]*")) {
+            } else if (maybeCommand && !command.getSubcommands().isEmpty() && word.matches("[a-z][a-z-]*")) {
                 CommandLine subcommand = command.getSubcommands().get(word);
                 if (subcommand == null
                         || subcommand.getCommandSpec().usageMessage().hidden()) {
