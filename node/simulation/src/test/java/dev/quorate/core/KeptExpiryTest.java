@@ -7,16 +7,16 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,13 +68,13 @@ class KeptExpiryTest {
                 60,
                 0)));
 
-        assertThat(ClientCalls.answer(put("brief", "v", ClientWrite.NEVER)).siblings())
+        assertThat(ClientCalls.answer(put("brief", "v", ExpiryTimes.NEVER)).siblings())
                 .singleElement()
                 .matches(value -> !value.expires());
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {3_000_000_000L, ClientWrite.NEVER})
+    @ValueSource(longs = {3_000_000_000_000L, ExpiryTimes.NEVER})
     void theBucketsLongestLifeStillApplies(long kept) {
         world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
         ClientCalls.answer(put(world.bucket, "v", kept));
@@ -99,7 +99,7 @@ class KeptExpiryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {Long.MIN_VALUE, 0, 1_800, 1_800_000_000_000L})
+    @ValueSource(longs = {Long.MIN_VALUE, 0, 1_800_000, 1_800_000_000_000_000L})
     void aTimeThatNoReadCanHaveShownIsRefused(long kept) {
         world.put("v", null);
 
@@ -110,21 +110,17 @@ class KeptExpiryTest {
 
     @Test
     void aDeleteKeepsNone() {
-        assertThat(ClientCalls.failure(put(world.bucket, null, ClientWrite.NEVER))
+        assertThat(ClientCalls.failure(put(world.bucket, null, ExpiryTimes.NEVER))
                         .details())
                 .containsEntry("field", "kept_expiry");
     }
 
     private long expiry() {
-        return Sibling.EPOCH_SECONDS
-                + ClientCalls.answer(world.get(world.a, 2, null))
-                        .siblings()
-                        .get(0)
-                        .expirySeconds();
+        return ClientCalls.answer(world.get(world.a, 2, null)).siblings().get(0).expiryMillis();
     }
 
     /** Through a node that forwards it, and with an {@code expire_after} that must not count. */
-    private CompletableFuture<Result<ClientAnswer>> put(String bucket, String value, long kept) {
+    private CompletableFuture<Result<ClientAnswer>> put(String bucket, String value, long keptMillis) {
         return ClientCalls.write(
                 world.cluster,
                 world.d,
@@ -143,8 +139,8 @@ class KeptExpiryTest {
                         null,
                         false,
                         Duration.ofDays(1),
-                        OptionalLong.of(kept),
                         false,
-                        null));
+                        null,
+                        new FixedExpiry(keptMillis, true)));
     }
 }

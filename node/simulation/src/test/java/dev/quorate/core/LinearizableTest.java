@@ -23,10 +23,10 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.version.Ballots;
-import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Ending;
 import java.time.Duration;
@@ -35,7 +35,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -252,8 +251,8 @@ class LinearizableTest {
         ClientAnswer read = answer(get(B, null));
         answer(get(C, Duration.ofSeconds(10)));
 
-        long expiry = Sibling.EPOCH_SECONDS + read.siblings().get(0).expirySeconds();
-        answer(write(D, request("new", read.contextToken(), null, false, OptionalLong.of(expiry))));
+        long expiry = read.siblings().get(0).expiryMillis();
+        answer(write(D, request("new", read.contextToken(), null, false, new FixedExpiry(expiry, true))));
         world.pass(Duration.ofSeconds(6));
 
         assertThat(values(get(B, null))).containsExactly("new");
@@ -380,11 +379,11 @@ class LinearizableTest {
     }
 
     private static ClientWrite request(String value, Bytes context, Duration life, boolean carried) {
-        return request(value, context, life, carried, OptionalLong.empty());
+        return request(value, context, life, carried, null);
     }
 
     private static ClientWrite request(
-            String value, Bytes context, Duration life, boolean carried, OptionalLong keptExpiry) {
+            String value, Bytes context, Duration life, boolean carried, FixedExpiry keptExpiry) {
         return new ClientWrite(
                 "",
                 Bytes.utf8(KEY),
@@ -400,9 +399,9 @@ class LinearizableTest {
                 null,
                 false,
                 life,
-                keptExpiry,
                 carried,
-                null);
+                null,
+                keptExpiry);
     }
 
     private CompletableFuture<Result<ClientAnswer>> send(int node, ClientWrite write) {

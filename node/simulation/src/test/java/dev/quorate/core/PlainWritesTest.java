@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -321,8 +320,8 @@ class PlainWritesTest {
                 Mode.STRICT,
                 false,
                 null,
-                OptionalLong.empty(),
                 true,
+                null,
                 null);
     }
 

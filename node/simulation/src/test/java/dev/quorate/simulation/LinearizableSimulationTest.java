@@ -36,6 +36,8 @@ class LinearizableSimulationTest {
                     "consensus_votes_refused_total",
                     "records_rescued_total",
                     "sim_register_calls_condition_failed_total",
+                    "sim_register_ensured_expiries_total",
+                    "sim_register_fixed_expiries_total",
                     "sim_register_retries_answered_total",
                     "sim_register_scans_total",
                     "tombstones_collected_total",

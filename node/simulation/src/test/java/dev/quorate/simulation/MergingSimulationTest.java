@@ -27,6 +27,7 @@ class MergingSimulationTest {
             assertThat(List.of(
                             "counters_folded_total",
                             "counters_retries_unknown_total",
+                            "sim_counter_ensured_expiries_total",
                             "sim_counter_retries_total",
                             "sim_counter_scans_total",
                             "sim_latest_retries_total",

@@ -2,10 +2,8 @@ package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,52 +39,6 @@ public record ClientWrite(
         @Nullable FixedExpiry fixedExpiry) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
-
-    /** The kept expiry of a value that does not expire. */
-    public static final long NEVER = Long.MAX_VALUE;
-
-    /** @param keptSeconds a kept expiry in seconds since 1970, or {@link #NEVER} */
-    public ClientWrite(
-            String bucket,
-            Bytes key,
-            @Nullable Bytes value,
-            Bytes contextToken,
-            Consistency consistency,
-            OptionalInt w,
-            OptionalInt pw,
-            boolean returnSiblings,
-            boolean ifAbsent,
-            Bytes requestId,
-            int attempt,
-            @Nullable Mode mode,
-            boolean ifCurrent,
-            @Nullable Duration expireAfter,
-            OptionalLong keptSeconds,
-            boolean carried,
-            @Nullable Mutation mutation) {
-        this(
-                bucket,
-                key,
-                value,
-                contextToken,
-                consistency,
-                w,
-                pw,
-                returnSiblings,
-                ifAbsent,
-                requestId,
-                attempt,
-                mode,
-                ifCurrent,
-                expireAfter,
-                carried,
-                mutation,
-                keptSeconds.isEmpty() ? null : new FixedExpiry(millisOf(keptSeconds.getAsLong()), true));
-    }
-
-    private static long millisOf(long seconds) {
-        return seconds == NEVER ? ExpiryTimes.NEVER : 1000 * seconds;
-    }
 
     /** Without a fixed expiry or a carried context. */
     public ClientWrite(

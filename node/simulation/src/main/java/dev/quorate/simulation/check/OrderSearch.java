@@ -1,5 +1,6 @@
 package dev.quorate.simulation.check;
 
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.simulation.check.RegisterCall.Ending;
 import dev.quorate.simulation.check.RegisterCall.Verb;
 import java.time.Duration;
@@ -128,6 +129,9 @@ final class OrderSearch {
             return register.value != 0 ? register : null;
         }
         Register shown = read.value == register.value ? register.atVersion(read.version) : null;
+        if (!showsExpiry(read, register.livesUntilNanos)) {
+            return null;
+        }
         if (shown == null || read.life == null) {
             return shown;
         }
@@ -141,13 +145,18 @@ final class OrderSearch {
         long until = write.life == null ? NEVER : write.startNanos + write.life.toNanos() - slackNanos;
         if (write.verb == Verb.INCREMENT && before.value != 0) {
             value += before.value;
-            until = before.livesUntilNanos;
+            until = write.ensuresExpiry && before.livesUntilNanos == NEVER ? until : before.livesUntilNanos;
         }
         if (write.ending == Ending.UNKNOWN) {
             return new Register(value, before.version, false, until);
         }
         boolean fits = write.version > before.version && (write.value == RegisterCall.ANY || write.value == value);
-        return fits ? new Register(value, write.version, true, until) : null;
+        return fits && showsExpiry(write, until) ? new Register(value, write.version, true, until) : null;
+    }
+
+    /** Whether the answer agrees that the value has an expiry, or none. */
+    private static boolean showsExpiry(RegisterCall call, long livesUntilNanos) {
+        return call.expiryMillis == 0 || (call.expiryMillis == ExpiryTimes.NEVER) == (livesUntilNanos == NEVER);
     }
 
     private static BitSet without(BitSet left, int index) {

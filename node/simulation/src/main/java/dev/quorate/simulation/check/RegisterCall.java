@@ -10,8 +10,10 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
 import java.util.BitSet;
@@ -57,10 +59,15 @@ public final class RegisterCall {
     @Nullable
     Duration life;
 
+    // The time at which a put asks to expire; 0 if it has a TTL, or no expiry.
+    long fixedMillis;
+    boolean ensuresExpiry;
+
     long value = ANY;
     // Of the write itself, or of the value that a read or a failed condition met; 0 if that was none.
     long version = ANY;
-    int expirySeconds;
+    // Of the value that a read or an increment has shown; 0 if the answer does not tell.
+    long expiryMillis;
     private Bytes context = Bytes.EMPTY;
     private int attempt = 1;
 
@@ -85,6 +92,18 @@ public final class RegisterCall {
     /** Gives a write an expiry, or makes a get a touch. */
     public RegisterCall living(Duration time) {
         life = time;
+        return this;
+    }
+
+    /** Gives a put a time of expiry, which is that far ahead of the call's start by a right clock. */
+    public RegisterCall until(long unixMillis, Duration ahead) {
+        fixedMillis = unixMillis;
+        return living(ahead);
+    }
+
+    /** Makes the life of an increment apply to a number without an expiry too. */
+    public RegisterCall ensuringExpiry() {
+        ensuresExpiry = true;
         return this;
     }
 
@@ -124,9 +143,12 @@ public final class RegisterCall {
                 number,
                 null,
                 false,
-                life);
-        return router ->
-                router.write(verb == Verb.INCREMENT ? write.with(new Mutation.Increment(bit)) : write, timeout);
+                fixedMillis == 0 ? life : null,
+                false,
+                null,
+                fixedMillis == 0 ? null : new FixedExpiry(fixedMillis, false));
+        return router -> router.write(
+                verb == Verb.INCREMENT ? write.with(new Mutation.Increment(bit, ensuresExpiry)) : write, timeout);
     }
 
     /** The attempt has got no answer. */
@@ -144,7 +166,10 @@ public final class RegisterCall {
             read(answer.siblings(), answer.version(), nowNanos);
         } else {
             end(Ending.DONE, answer.version(), nowNanos);
-            value = verb == Verb.INCREMENT ? answer.number() : ANY;
+        }
+        if (verb == Verb.INCREMENT) {
+            value = answer.number();
+            expiryMillis = answer.expiryMillis() == 0 ? ExpiryTimes.NEVER : answer.expiryMillis();
         }
     }
 
@@ -176,7 +201,7 @@ public final class RegisterCall {
         Check.state(siblings.size() <= 1, "a linearizable key has the siblings %s", siblings);
         end(Ending.DONE, shownVersion, nowNanos);
         value = siblings.isEmpty() ? 0 : Decimal.parse(siblings.get(0).value()).orElseThrow();
-        expirySeconds = siblings.isEmpty() ? 0 : siblings.get(0).expirySeconds();
+        expiryMillis = siblings.isEmpty() ? 0 : siblings.get(0).expiryMillis();
     }
 
     private void end(Ending how, long toldVersion, long nowNanos) {
@@ -195,9 +220,12 @@ public final class RegisterCall {
                 + (isWrite() ? " " + writesIn(bit) : "")
                 + (expectedVersion == ANY ? "" : " if version " + expectedVersion)
                 + (life == null ? "" : " for " + life)
+                + (fixedMillis == 0 ? "" : " until " + fixedMillis)
+                + (ensuresExpiry ? " ensured" : "")
                 + ": " + ending
                 + (value == ANY ? "" : " " + writesIn(value))
-                + (version == ANY ? "" : " version " + version);
+                + (version == ANY ? "" : " version " + version)
+                + (expiryMillis == 0 || expiryMillis == ExpiryTimes.NEVER ? "" : " expires " + expiryMillis);
     }
 
     private static BitSet writesIn(long number) {

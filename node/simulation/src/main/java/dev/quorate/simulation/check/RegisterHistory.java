@@ -45,9 +45,12 @@ public final class RegisterHistory {
     public Optional<String> problem(long firstVersion, Duration clockDifference) {
         for (RegisterCall earlier : calls) {
             for (RegisterCall later : calls) {
-                boolean sameValue = later.expirySeconds != 0 && later.version == earlier.version;
-                if (sameValue && earlier.endNanos < later.startNanos && later.expirySeconds < earlier.expirySeconds) {
+                boolean sameValue = later.expiryMillis != 0 && later.version == earlier.version;
+                if (sameValue && earlier.endNanos < later.startNanos && later.expiryMillis < earlier.expiryMillis) {
                     return Optional.of("the expiry went back between " + earlier + " and " + later);
+                }
+                if (missesFixedExpiry(earlier, later)) {
+                    return Optional.of("the time of expiry of " + earlier + " is not that of " + later);
                 }
             }
         }
@@ -56,5 +59,15 @@ public final class RegisterHistory {
                 : Optional.of(calls.stream()
                         .map(RegisterCall::toString)
                         .collect(Collectors.joining("\n      ", "no order explains these calls:\n      ", "")));
+    }
+
+    /** Increments keep the time that a put has set, to the millisecond, and only a touch makes it later. */
+    private boolean missesFixedExpiry(RegisterCall put, RegisterCall shown) {
+        if (put.fixedMillis == 0 || shown.expiryMillis == 0 || (shown.value & put.bit) == 0) {
+            return false;
+        }
+        boolean touched = calls.stream()
+                .anyMatch(call -> !call.isWrite() && call.life != null && call.startNanos <= shown.endNanos);
+        return touched ? shown.expiryMillis < put.fixedMillis : shown.expiryMillis != put.fixedMillis;
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.simulation.check.Findings;
@@ -103,6 +104,28 @@ public final class ApiCalls {
                 null,
                 conditional && !context.isEmpty(),
                 expireAfter);
+    }
+
+    /** The same put with a time of expiry in place of its TTL. */
+    static ClientWrite until(ClientWrite put, long unixMillis) {
+        return new ClientWrite(
+                put.bucket(),
+                put.key(),
+                put.value(),
+                put.contextToken(),
+                put.consistency(),
+                put.w(),
+                put.pw(),
+                put.returnSiblings(),
+                put.ifAbsent(),
+                put.requestId(),
+                put.attempt(),
+                put.mode(),
+                put.ifCurrent(),
+                null,
+                put.carried(),
+                null,
+                new FixedExpiry(unixMillis, false));
     }
 
     <A> void call(SimCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {

@@ -1,7 +1,9 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.SimWorld;
@@ -119,9 +121,13 @@ final class ExpiringClients implements Workload.Clients {
                 .filter(each -> replaced.contains(each)
                         || each != notes && each.untouchedUntilNanos < world.now() + ERROR_NANOS / 2)
                 .forEach(each -> each.perhapsReplaced = true);
+        ClientWrite write =
+                ApiCalls.request(key.bucket, key.key, deletes ? null : notes.value, seen.contextToken(), false, life);
         calls.write(
                 cluster,
-                ApiCalls.request(key.bucket, key.key, deletes ? null : notes.value, seen.contextToken(), false, life),
+                life != null && writes % 4 == 0
+                        ? ApiCalls.until(write, SimClock.trueMillis(world) + life.toMillis())
+                        : write,
                 answer -> {
                     notes.acknowledgedNanos = world.now();
                     if (life != null) {

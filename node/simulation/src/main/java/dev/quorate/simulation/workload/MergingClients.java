@@ -21,6 +21,7 @@ import dev.quorate.simulation.workload.MergingHistory.NotedRead;
 import dev.quorate.simulation.workload.MergingHistory.NotedWrite;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.SimWorld;
@@ -109,7 +110,7 @@ final class MergingClients {
             long amount = 1L << (2 * number);
             intent = new Intent(
                     removes ? Long.toString(amount) : "",
-                    removes ? null : new Mutation.Increment(amount),
+                    removes ? null : new Mutation.Increment(amount, life != null && random.chance(0.5)),
                     "4^" + number,
                     any -> removes);
         } else {
@@ -257,6 +258,8 @@ final class MergingClients {
     private final class Attempts {
         private final Intent intent;
         private final @Nullable Duration life;
+        // The time of expiry that a put names in place of its life; 0 for none.
+        private final long fixedMillis;
         private final Bytes requestId;
         private final Runnable then;
         private final NotedWrite noted;
@@ -264,6 +267,9 @@ final class MergingClients {
         Attempts(SimCluster cluster, Intent intent, @Nullable Duration life, String requestId, Runnable then) {
             this.intent = intent;
             this.life = life;
+            this.fixedMillis = life != null && intent.mutation == null && random.chance(0.3)
+                    ? SimClock.trueMillis(world) + life.toMillis()
+                    : 0;
             this.requestId = Bytes.utf8(requestId);
             this.then = then;
             this.noted = new NotedWrite(
@@ -272,6 +278,7 @@ final class MergingClients {
                     intent.removes,
                     world.now(),
                     life == null ? MergingHistory.NEVER : life.toNanos());
+            noted.ensuresExpiry = intent.mutation instanceof Mutation.Increment increment && increment.ensuresExpiry();
             history.begun(noted);
             stage.calls().countOperation();
         }
@@ -292,7 +299,9 @@ final class MergingClients {
                     null,
                     false,
                     life);
-            ClientWrite write = intent.mutation == null ? plain : plain.with(intent.mutation);
+            ClientWrite write = intent.mutation != null
+                    ? plain.with(intent.mutation)
+                    : fixedMillis != 0 ? ApiCalls.until(plain, fixedMillis) : plain;
             channel.call(
                     noted.cluster,
                     node,
@@ -306,7 +315,7 @@ final class MergingClients {
                                 || result instanceof Result.Failed<ClientAnswer> failed
                                         && failed.failure().kind().nothingWritten();
                         if (result instanceof Result.Answered<ClientAnswer> done) {
-                            acknowledged(done.answer().report(), attempt);
+                            acknowledged(done.answer(), attempt);
                         } else if (nothingWritten && attempt == 1) {
                             history.refused(noted);
                         } else if (attempt < MOST_ATTEMPTS) {
@@ -316,12 +325,21 @@ final class MergingClients {
                     });
         }
 
-        private void acknowledged(Report report, int attempt) {
+        private void acknowledged(ClientAnswer answer, int attempt) {
+            Report report = answer.report();
             met(attempt == 1 ? "writes" : "retries");
             noted.acknowledgedNanos = world.now();
             noted.settledNanos = attempt == 1 ? world.now() : MergingHistory.NEVER;
             noted.strict = report.strict();
             noted.overwrote = report.overwrite() != Overwrite.UNKNOWN;
+            if (attempt == 1 && answer.expiryMillis() != 0) {
+                noted.promisedEndNanos = world.now() + 1_000_000 * (answer.expiryMillis() - answer.timeMillis());
+            } else if (attempt == 1 && noted.ensuresExpiry) {
+                violated(noted.cluster, intent.adds + " was to ensure an expiry, and its answer has none");
+            }
+            if (noted.ensuresExpiry) {
+                met("ensured_expiries");
+            }
             then.run();
         }
     }

@@ -34,6 +34,10 @@ final class MergingHistory {
         /** From then on, no attempt can be applied any more. */
         long settledNanos = NEVER;
 
+        /** The expiry in the answer to an increment. */
+        long promisedEndNanos = NEVER;
+
+        boolean ensuresExpiry;
         boolean strict;
         boolean overwrote;
         long touchedNanos = NEVER;
@@ -147,7 +151,7 @@ final class MergingHistory {
                 && sourcesOfExpiry(write)
                         .allMatch(source -> read.begunNanos
                                 > Math.max(source.settledNanos + source.lifeNanos, touchedUntilNanos) + ERROR_NANOS);
-        return !expired && !isRemoved(read, write);
+        return !expired && read.begunNanos <= write.promisedEndNanos + ERROR_NANOS && !isRemoved(read, write);
     }
 
     private boolean isRemoved(NotedRead read, NotedWrite write) {
@@ -179,7 +183,11 @@ final class MergingHistory {
                 && write.cluster == read.cluster
                 && read.durable
                 && nowNanos < write.touchedUntilNanos;
-        return !extended && sourcesOfExpiry(write).anyMatch(source -> nowNanos >= source.begunNanos + source.lifeNanos);
+        Stream<NotedWrite> ensuring =
+                writes.stream().filter(later -> later.ensuresExpiry && later.settledNanos >= write.begunNanos);
+        return !extended
+                && Stream.concat(sourcesOfExpiry(write), ensuring)
+                        .anyMatch(source -> nowNanos >= source.begunNanos + source.lifeNanos);
     }
 
     /** An increment may take the expiry of any earlier one. */

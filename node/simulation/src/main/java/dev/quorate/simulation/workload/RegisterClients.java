@@ -10,6 +10,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Ending;
 import dev.quorate.simulation.check.RegisterCall.Verb;
@@ -17,6 +18,7 @@ import dev.quorate.simulation.check.RegisterHistory;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimRandom;
@@ -123,7 +125,7 @@ final class RegisterClients {
     private void use(int key) {
         switch (hasUsedUp(key, 2) ? Use.GET : random.pick(uses)) {
             case GET -> send(key, begin(key, Verb.GET));
-            case TOUCH -> send(key, begin(key, Verb.GET).living(Duration.ofSeconds(random.between(2, 4))));
+            case TOUCH -> send(key, begin(key, Verb.GET).living(Duration.ofMillis(random.between(2_000, 4_000))));
             case SCAN -> scan();
             case PUT -> send(key, write(key, Verb.PUT));
             case CREATE -> send(key, write(key, Verb.PUT).ifAbsent());
@@ -147,9 +149,21 @@ final class RegisterClients {
 
     private RegisterCall write(int key, Verb verb) {
         RegisterCall call = begin(key, verb);
-        return verb != Verb.DELETE && random.chance(expiring)
-                ? call.living(Duration.ofSeconds(random.between(1, 2)))
-                : call;
+        if (verb == Verb.DELETE || !random.chance(expiring)) {
+            return call;
+        }
+        if (verb == Verb.PUT && random.chance(0.3)) {
+            // It may have passed already.
+            Duration ahead = Duration.ofMillis(random.between(-200, 2_500));
+            stage.calls().met("register_fixed_expiries");
+            return call.until(SimClock.trueMillis(stage.world()) + ahead.toMillis(), ahead);
+        }
+        call.living(Duration.ofMillis(random.between(500, 2_500)));
+        if (verb == Verb.INCREMENT && random.chance(0.5)) {
+            stage.calls().met("register_ensured_expiries");
+            return call.ensuringExpiry();
+        }
+        return call;
     }
 
     private void send(int key, RegisterCall call) {
@@ -175,8 +189,8 @@ final class RegisterClients {
 
     private void exchange(
             int key, RegisterCall call, int node, Duration timeout, Consumer<@Nullable ClientAnswer> then) {
-        int slowestSeconds = IntStream.rangeClosed(1, cluster.machineCount())
-                .map(cluster::nowSeconds)
+        long slowestMillis = IntStream.rangeClosed(1, cluster.machineCount())
+                .mapToLong(cluster::nowMillis)
                 .min()
                 .orElseThrow();
         Function<Router, CompletionStage<Result<ClientAnswer>>> request =
@@ -203,17 +217,26 @@ final class RegisterClients {
                             stage.calls()
                                     .met("register_calls_"
                                             + call.ending().name().toLowerCase(Locale.ROOT));
-                            if (answer != null
-                                    && cluster.deployment().expires()
-                                    && answer.siblings().stream()
-                                            .anyMatch(value -> value.expirySeconds() <= slowestSeconds)) {
-                                violated(
-                                        RegisterHistory.LINEARIZABLE,
-                                        key,
-                                        "a value had expired on every clock before " + call);
+                            if (answer != null && !call.isWrite()) {
+                                checkTime(key, call, answer, slowestMillis);
                             }
                             then.accept(answer);
                         });
+    }
+
+    /** @param slowestMillis the earliest time on any right clock when the read was sent */
+    private void checkTime(int key, RegisterCall read, ClientAnswer answer, long slowestMillis) {
+        long expiryMillis = answer.siblings().isEmpty()
+                ? ExpiryTimes.NEVER
+                : answer.siblings().get(0).expiryMillis();
+        if (cluster.deployment().expires() && expiryMillis <= slowestMillis) {
+            violated(RegisterHistory.LINEARIZABLE, key, "a value had expired on every clock before " + read);
+        } else if (answer.timeMillis() == 0 || expiryMillis <= answer.timeMillis()) {
+            violated(
+                    RegisterHistory.LINEARIZABLE,
+                    key,
+                    "the time " + answer.timeMillis() + " cannot have decided " + read);
+        }
     }
 
     /** A scan is a read of every key. */

@@ -15,7 +15,6 @@ import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Situations;
 import java.time.Duration;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,8 +104,8 @@ final class RetriedWrite {
                 null,
                 false,
                 null,
-                OptionalLong.empty(),
                 request.has(Trait.CARRIED),
+                null,
                 null);
     }
 

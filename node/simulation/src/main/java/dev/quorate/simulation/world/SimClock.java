@@ -30,7 +30,8 @@ public final class SimClock implements Clock {
         return rightMillis() + errorMillis;
     }
 
-    private long rightMillis() {
+    /** Without the error. */
+    long rightMillis() {
         return EPOCH_MILLIS + offsetMillis + nanos() / 1_000_000;
     }
 

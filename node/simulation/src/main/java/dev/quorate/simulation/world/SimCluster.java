@@ -110,6 +110,11 @@ public final class SimCluster implements FaultyPaths.Host {
         return room.machine(machine).clock().nowSeconds();
     }
 
+    /** The same in Unix milliseconds. */
+    public long nowMillis(int machine) {
+        return room.machine(machine).clock().rightMillis();
+    }
+
     /** False if all clocks are wrong for a while. Values then expire early or late, cursors expire, and collection may wait for years. */
     public boolean keepsTime() {
         return !settings.spec().has(Fault.Kind.ALL_CLOCKS_WRONG);
