@@ -85,7 +85,8 @@ public final class NodeCore {
      */
     public CompletionStage<Void> serve() {
         CompletableFuture<Void> serving = new CompletableFuture<>();
-        Runnable pollClocks = () -> whole().timekeeper().start(() -> {
+        long beganNanos = whole().clock().nanos();
+        Runnable pollClocks = () -> whole().timekeeper().start(beganNanos, () -> {
             whole().serve();
             serving.complete(null);
         });

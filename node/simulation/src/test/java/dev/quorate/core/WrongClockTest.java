@@ -9,16 +9,20 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.ClockRules;
+import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.simulation.ClockMistake;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Stories of nodes that agree on the time. */
@@ -110,7 +114,7 @@ class WrongClockTest {
     }
 
     @Test
-    void aNodeThatStartsAloneServesOnlyWhatNeedsNoClock() {
+    void aNodeThatStillWaitsForTheTimeServesOnlyWhatNeedsNoClock() {
         LifecycleWorld world = new LifecycleWorld();
         agree(world.cluster);
         world.put("v", MONTH);
@@ -127,6 +131,100 @@ class WrongClockTest {
 
         ClientCalls.wrote(world.cluster, world.a, ClientCalls.withW(LifecycleWorld.KEY, "lasting", "", 1, 1));
         assertThat(ClientCalls.values(world.get(world.a, 1, null))).containsExactly("lasting");
+    }
+
+    private static void startAloneAYearAhead(LifecycleWorld world) {
+        world.cluster.isolate(world.a.number());
+        world.cluster.node(world.a).clockAhead = YEAR;
+        world.cluster.node(world.a).start();
+        world.cluster.pass(Timekeeper.PATIENCE.plus(POLL));
+    }
+
+    private static void rejoin(LifecycleWorld world) {
+        world.cluster.heal();
+        world.cluster.pass(POLL.multipliedBy(3));
+        world.deliverHints();
+    }
+
+    @Test
+    void anUnconfirmedClockTakesWritesOfASetAndDropsNoItem() {
+        MergingWorld world = new MergingWorld(BucketType.SET);
+        agree(world.cluster);
+        world.wrote(world.a, world.updating(List.of("book"), List.of(), MONTH));
+
+        startAloneAYearAhead(world);
+        world.w = 1;
+        world.wrote(world.a, world.updating(List.of("pen"), List.of(), MONTH));
+        rejoin(world);
+
+        assertThat(world.values()).containsExactlyInAnyOrder("book", "pen");
+    }
+
+    @Test
+    void itemsThatAnUnconfirmedClockKeepsDoNotFillASet() {
+        MergingWorld world = new MergingWorld(BucketType.SET);
+        agree(world.cluster);
+        List<String> most = IntStream.range(0, Mutation.SetUpdate.MAX_ITEMS)
+                .mapToObj(Integer::toString)
+                .toList();
+        world.wrote(world.a, world.updating(most, List.of(), MONTH));
+
+        startAloneAYearAhead(world);
+        world.w = 1;
+        world.wrote(world.a, world.updating(List.of("pen"), List.of(), MONTH));
+
+        assertThat(ClientCalls.values(world.get(world.a, 1, null))).containsExactly("pen");
+    }
+
+    @Test
+    void anUnconfirmedClockTakesIncrementsAndDropsNoShare() {
+        MergingWorld world = new MergingWorld(BucketType.COUNTER);
+        agree(world.cluster);
+        world.apart(world.a, () -> world.wrote(world.a, world.incrementing(5, MONTH)));
+
+        startAloneAYearAhead(world);
+        world.w = 1;
+        world.wrote(world.a, world.incrementing(1, MONTH));
+        rejoin(world);
+
+        assertThat(world.values()).containsExactly("6");
+    }
+
+    @Test
+    void anUnconfirmedClockAloneEndsNoLinearizableValue() {
+        MergingWorld world = new MergingWorld(BucketType.LINEARIZABLE);
+        agree(world.cluster);
+        world.wrote(world.a, world.writing("paid", MONTH));
+
+        // Two of the three owners are a majority for the key, but not of the four members.
+        world.cluster.isolate(world.a.number(), world.b.number());
+        world.cluster.node(world.a).clockAhead = YEAR;
+        world.cluster.node(world.a).start();
+        world.cluster.node(world.b).start();
+        world.cluster.pass(Timekeeper.PATIENCE.plus(POLL));
+
+        ClientAnswer answer = ClientCalls.answer(world.get(world.a, 2, null));
+        assertThat(answer.report().coordinator()).isEqualTo(world.b);
+        assertThat(world.cluster.node(world.a).count("clock_refusals_total")).isOne();
+        assertThat(answer.siblings()).extracting(Sibling::value).containsExactly(Bytes.utf8("paid"));
+
+        setAll(world.cluster, MONTH.plusDays(1));
+        world.cluster.pass(POLL);
+        assertThat(status(world, world.a).trust()).isEqualTo(ClusterClock.Trust.ASSUMED);
+        assertThat(ClientCalls.values(world.get(world.a, 2, null))).isEmpty();
+    }
+
+    @Test
+    void aNodeThatStaysAloneFollowsTheCorrectionOfItsClock() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+        world.put("v", MONTH);
+        startAloneAYearAhead(world);
+
+        world.cluster.node(world.a).clockAhead = Duration.ZERO;
+        world.cluster.pass(POLL);
+
+        assertThat(ClientCalls.values(world.get(world.a, 1, null))).containsExactly("v");
     }
 
     @Test

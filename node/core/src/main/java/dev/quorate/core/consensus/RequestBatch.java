@@ -276,7 +276,18 @@ final class RequestBatch {
                 continue;
             }
             long nowMillis = local.lifetimes().nowMillis();
-            state = registers.transitions.afterExpiry(state, nowMillis);
+            RegisterState current = registers.transitions.afterExpiry(state, nowMillis);
+            Failure objection = current == state
+                    ? null
+                    : local.clockGate()
+                            .objectionToExpiry(
+                                    state.expiryMillis(),
+                                    () -> local.ownership().owners(key, hash).size());
+            if (objection != null) {
+                answers.add(new PlannedAnswer(request, Result.failed(objection), nowMillis));
+                continue;
+            }
+            state = current;
             Result<RegisterState> result =
                     registers.transitions.apply(request.operation(), state, last + answers.size() + 1, nowMillis);
             answers.add(new PlannedAnswer(request, result, nowMillis));

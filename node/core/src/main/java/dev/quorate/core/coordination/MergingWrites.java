@@ -191,7 +191,8 @@ final class MergingWrites {
                 local.node().asOf(),
                 expiry,
                 command.mutation() instanceof Mutation.Increment increment && increment.ensuresExpiry());
-        StoredRecord record = versions.counters().write(held, command.key(), write, nowSeconds);
+        int droppable = Math.min(nowSeconds, local.lifetimes().droppableSeconds(held));
+        StoredRecord record = versions.counters().write(held, command.key(), write, nowSeconds, droppable);
         int shares = before.added().shares().size();
         if (CounterRules.stateOf(record, nowSeconds).added().shares().size() > shares) {
             if (shares >= CounterRules.MAX_SHARES) {
@@ -225,7 +226,13 @@ final class MergingWrites {
         if (written.isEmpty()) {
             written.add(new Sibling(mint.mint(), time, Sibling.Content.TOMBSTONE, Bytes.EMPTY));
         }
-        StoredRecord record = versions.updateSet(held, command.key(), written, superseded, local.nowSeconds());
+        int droppable = local.lifetimes().droppableSeconds(held);
+        int nowSeconds = local.nowSeconds();
+        StoredRecord record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, droppable);
+        if (droppable < nowSeconds && excess(held, record.object()) != null) {
+            // Items that have expired by an unconfirmed clock stay only while the set has room for them.
+            record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, nowSeconds);
+        }
         String excess = onlyRemoves(command) ? null : excess(held, record.object());
         if (excess != null) {
             setsFull.increment();

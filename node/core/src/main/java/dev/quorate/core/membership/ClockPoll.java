@@ -37,6 +37,8 @@ final class ClockPoll {
     private int electorate;
     private boolean hasAbstention;
     private @Nullable OriginRange ofPeer;
+    // How far this node's wall clock is ahead of the latest one of a peer, beyond what two usable clocks may differ.
+    private long leadMillis = ClusterClock.ANY_DOUBT;
 
     /** @param peers the number of other nodes with a say, reachable or not */
     ClockPoll(long machineOrigin, boolean votesItself, int peers, IntUnaryOperator clocksNeeded) {
@@ -52,6 +54,8 @@ final class ClockPoll {
     /** The two other times are of this node's monotonic clock. */
     void answered(ClockReading reading, long askedMillis, long answeredMillis) {
         walls.add(new OriginRange(reading.machineMillis() - answeredMillis, reading.machineMillis() - askedMillis));
+        long aheadMillis = machineOrigin - (reading.machineMillis() - askedMillis);
+        leadMillis = Math.min(leadMillis, aheadMillis <= 2 * TOLERANCE_MILLIS ? 0 : aheadMillis);
         OriginRange known =
                 new OriginRange(reading.clusterMillis() - answeredMillis, reading.clusterMillis() - askedMillis);
         if (reading.agreed() && (ofPeer == null || known.width() < ofPeer.width())) {
@@ -63,6 +67,7 @@ final class ClockPoll {
     void abstained() {
         electorate--;
         hasAbstention = true;
+        leadMillis = 0;
     }
 
     /** Whether a majority has answered and agrees, so that no further answer can change much. */
@@ -79,7 +84,7 @@ final class ClockPoll {
     /** @param overdue whether a node that does not know the time has waited long enough */
     TimeSetting conclude(TimeSetting before, boolean overdue) {
         if (electorate == (votesItself ? 1 : 0)) {
-            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, ClusterClock.ANY_SLACK);
+            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, ClusterClock.ANY_SLACK, 0);
         }
         OriginRange range = majorityRange();
         if (before.trust() == Trust.AGREED) {
@@ -95,13 +100,11 @@ final class ClockPoll {
             // Waiting brings no further answer. The earlier of the times in question lets nothing expire early.
             return agreed(before, range.earliest(), range);
         }
-        if (before.trust() == Trust.ASSUMED) {
-            return setting(before, Trust.ASSUMED, before.originMillis());
-        }
-        return setting(
-                before,
-                overdue || hasAbstention ? Trust.ASSUMED : Trust.UNKNOWN,
-                range == null ? machineOrigin : range.earliest());
+        // An unconfirmed time is not worth keeping: a step of the wall clock soon after a boot is usually its
+        // correction.
+        boolean serves = overdue || hasAbstention || before.trust() == Trust.ASSUMED;
+        return new TimeSetting(
+                serves ? Trust.ASSUMED : Trust.UNKNOWN, machineOrigin, machineOrigin, TOLERANCE_MILLIS, leadMillis);
     }
 
     private long ownOrMiddleOf(OriginRange range) {
@@ -110,14 +113,12 @@ final class ClockPoll {
                 : range.earliest() + range.width() / 2;
     }
 
-    private TimeSetting agreed(TimeSetting before, long origin, @Nullable OriginRange range) {
-        return setting(before, Trust.AGREED, range == null ? origin : range.nearestTo(origin));
-    }
-
     /** A wall clock that was set aside must come twice as close to be used again, or one at the limit would change the time with every poll. */
-    private TimeSetting setting(TimeSetting before, Trust trust, long origin) {
+    private TimeSetting agreed(TimeSetting before, long wanted, @Nullable OriginRange range) {
+        long origin = range == null ? wanted : range.nearestTo(wanted);
         boolean usesWall = Math.abs(machineOrigin - origin) <= Math.min(before.slackMillis(), TOLERANCE_MILLIS);
-        return new TimeSetting(trust, origin, machineOrigin, usesWall ? TOLERANCE_MILLIS : TOLERANCE_MILLIS / 2);
+        return new TimeSetting(
+                Trust.AGREED, origin, machineOrigin, usesWall ? TOLERANCE_MILLIS : TOLERANCE_MILLIS / 2, 0);
     }
 
     /** A majority of the clocks has passed its beginning, and a majority has not passed its end. Null if no majority has answered. */

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Polls the clocks of the members, and sets the {@link ClusterClock} of each event loop by the result. Confined to the first event loop. */
 public final class Timekeeper {
-    /** For how long a node that starts alone refuses what depends on the time, before it goes by its own clock. */
-    public static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** After this time, a node that starts alone goes by its own clock. Its start waits as long for the ring's voters, so clients notice no refusal. */
+    public static final Duration PATIENCE = Duration.ofSeconds(3);
 
     /** A later answer says too little about the time. */
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration INTERVAL_WHILE_UNKNOWN = Duration.ofMillis(100);
+    private static final Duration INTERVAL_WHILE_UNCONFIRMED = Duration.ofMillis(100);
 
     /** A larger cluster polls less often, so that a node sends no more pings than in a cluster of this size. */
     private static final int MEMBERS_PER_INTERVAL = 10;
@@ -37,7 +37,7 @@ public final class Timekeeper {
     private final MembershipListener listener;
     private final Metrics.Counter moves;
 
-    private TimeSetting setting = new TimeSetting(Trust.UNKNOWN, 0, 0, ClusterClock.ANY_SLACK);
+    private TimeSetting setting = TimeSetting.AT_START;
     private ClockStatus status = new ClockStatus(Trust.UNKNOWN, 0, false, 0);
     private long startedNanos;
     private boolean polling;
@@ -71,11 +71,15 @@ public final class Timekeeper {
         return status;
     }
 
-    /** Polls from now on. {@code then} runs after the first poll, whether that has found the time or not. */
-    public void start(Runnable then) {
-        startedNanos = clock.nanos();
+    /**
+     * Polls from now on. {@code then} runs after the first poll, whether that has found the time or not.
+     *
+     * @param sinceNanos when the node began to wait for other members, from which {@link #PATIENCE} counts
+     */
+    public void start(long sinceNanos, Runnable then) {
+        startedNanos = sinceNanos;
         if (!rules.asksAtStart()) {
-            setting = new TimeSetting(Trust.AGREED, clock.machineOriginMillis(), 0, ClusterClock.ANY_SLACK);
+            setting = new TimeSetting(Trust.AGREED, clock.machineOriginMillis(), 0, ClusterClock.ANY_SLACK, 0);
         }
         clock.afterPoll(() -> {
             pollLater();
@@ -84,7 +88,7 @@ public final class Timekeeper {
     }
 
     private void pollLater() {
-        Duration interval = setting.trust() == Trust.UNKNOWN ? INTERVAL_WHILE_UNKNOWN : INTERVAL;
+        Duration interval = setting.trust() == Trust.AGREED ? INTERVAL : INTERVAL_WHILE_UNCONFIRMED;
         node.timers().after(interval.multipliedBy(1 + node.table().members().size() / MEMBERS_PER_INTERVAL), () -> {
             poll();
             pollLater();
@@ -99,10 +103,10 @@ public final class Timekeeper {
         }
     }
 
-    private void conclude(ClockPoll answers) {
+    private void conclude(ClockPoll answers, boolean overdue) {
         TimeSetting before = setting;
         ClockStatus reported = status;
-        setting = answers.conclude(before, clock.nanos() - startedNanos >= PATIENCE.toNanos());
+        setting = answers.conclude(before, overdue);
         long offsetMillis = setting.machineOriginMillis() - setting.originMillis();
         status = new ClockStatus(
                 setting.trust(),
@@ -130,6 +134,8 @@ public final class Timekeeper {
         private final ClockPoll answers;
         // Requests wait for the result, so a frozen peer must not hold it up once a majority agrees.
         private final boolean urgent = !clock.isCurrent();
+        // Judged at the beginning, so that a pause of this process does not use up the last chance.
+        private final boolean overdue = clock.nanos() - startedNanos >= PATIENCE.toNanos();
         private int awaited;
         private boolean over;
 
@@ -147,7 +153,7 @@ public final class Timekeeper {
             List<NodeId> asked = peers.stream().filter(node.peers()::answering).toList();
             awaited = asked.size();
             if (asked.isEmpty()) {
-                conclude(answers);
+                conclude(answers, overdue);
             }
             for (NodeId peer : asked) {
                 long askedMillis = clock.monotonicMillis();
@@ -178,7 +184,7 @@ public final class Timekeeper {
             awaited--;
             over = awaited == 0 || urgent && answers.isDecisive();
             if (over) {
-                conclude(answers);
+                conclude(answers, overdue);
             }
         }
     }

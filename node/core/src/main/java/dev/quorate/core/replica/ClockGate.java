@@ -10,6 +10,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,21 @@ public final class ClockGate {
                 .with(
                         "cause",
                         "this request depends on the time, and no other member has confirmed the node's clock yet."
-                                + " Start the other members, or wait: a minute after its start the node goes by its own clock");
+                                + " Try again in a few seconds");
+    }
+
+    /**
+     * Why this node must not end a linearizable value that has expired by its clock; null if it may. That is a write which no correction takes back, so
+     * an unconfirmed clock needs a second one, unless the key has no other owner.
+     */
+    public @Nullable Failure objectionToExpiry(long expiryMillis, IntSupplier owners) {
+        if (node.time().isWitnessed(expiryMillis) || owners.getAsInt() == 1) {
+            return null;
+        }
+        return failure()
+                .with(
+                        "cause",
+                        "the value has expired by this node's clock, but by that of no other member that answers."
+                                + " Nothing was changed. See 'kvctl cluster status --wide' for the clocks");
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.SetRules;
@@ -134,8 +135,17 @@ public final class Lifetimes {
             return merged;
         }
         StoredRecord living =
-                versions.counters().toStore(held, merged, node.self().number(), nowSeconds());
+                versions.counters().toStore(held, merged, node.self().number(), droppableSeconds(merged));
         return held != null && living.object().equals(held.object()) ? held : living;
+    }
+
+    /** The second up to which expired items and shares leave the record. An unconfirmed clock drops none, unless they would fill a counter (clocks.md Z2). */
+    public int droppableSeconds(@Nullable StoredRecord record) {
+        if (node.time().isAgreed()) {
+            return nowSeconds();
+        }
+        CounterState counter = record == null ? null : record.object().counter();
+        return counter != null && counter.added().shares().size() >= CounterRules.MAX_SHARES / 2 ? nowSeconds() : 0;
     }
 
     /** Whether a full disk takes the object as a delete. A set has a tombstone from a removal until its next add. */

@@ -14,13 +14,16 @@ public final class ClusterClock implements Clock {
     /** The slack of a node whose own clock is the cluster's time, because no other member has a say. */
     public static final long ANY_SLACK = Long.MAX_VALUE;
 
+    /** The doubt of a node that has seen no other member's clock. */
+    public static final long ANY_DOUBT = Long.MAX_VALUE;
+
     private static final int MAX_WAITING = 16_384;
 
     /** How far a node can rely on its time. */
     public enum Trust {
         /** The node has started, and has found neither a member that knows the time nor a majority of clocks that agree. */
         UNKNOWN,
-        /** The node has waited for that in vain. It serves by an unconfirmed clock, but removes no data by it. */
+        /** The node has waited for that in vain. It serves by its own wall clock, but removes no data by it. */
         ASSUMED,
         AGREED
     }
@@ -30,8 +33,12 @@ public final class ClusterClock implements Clock {
      *
      * @param machineOriginMillis that of the machine's wall clock when the poll began
      * @param slackMillis the wall clock is used while it is at most this far from the cluster's time
+     * @param doubtMillis by which the clocks of all other members that answer are behind this time; 0 once it is agreed
      */
-    public record TimeSetting(Trust trust, long originMillis, long machineOriginMillis, long slackMillis) {}
+    public record TimeSetting(
+            Trust trust, long originMillis, long machineOriginMillis, long slackMillis, long doubtMillis) {
+        public static final TimeSetting AT_START = new TimeSetting(Trust.UNKNOWN, 0, 0, ANY_SLACK, ANY_DOUBT);
+    }
 
     /** What a node tells a peer about its clocks, in Unix milliseconds. */
     public record ClockReading(long machineMillis, long clusterMillis, boolean agreed) {}
@@ -39,7 +46,7 @@ public final class ClusterClock implements Clock {
     private final Clock machine;
     private final Metrics.Counter notHeld;
     private final List<Runnable> waiting = new ArrayList<>();
-    private TimeSetting setting = new TimeSetting(Trust.UNKNOWN, 0, 0, ANY_SLACK);
+    private TimeSetting setting = TimeSetting.AT_START;
     private Runnable askForPoll = () -> {};
 
     public ClusterClock(Clock machine, Metrics metrics) {
@@ -88,6 +95,11 @@ public final class ClusterClock implements Clock {
     /** Whether background work may remove data by this time. */
     public boolean isAgreed() {
         return setting.trust() == Trust.AGREED;
+    }
+
+    /** Whether a Unix time that has passed here has also passed by the agreed time, or at least by the clock of one other member. */
+    public boolean isWitnessed(long passedMillis) {
+        return setting.doubtMillis() == 0 || wallMillis() - passedMillis >= setting.doubtMillis();
     }
 
     /**

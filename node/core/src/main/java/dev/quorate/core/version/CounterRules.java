@@ -35,9 +35,14 @@ public class CounterRules {
         return state == null ? CounterState.EMPTY : state.at(nowSeconds);
     }
 
-    /** The record after a client's write. The caller checks the limits. */
-    public StoredRecord write(@Nullable StoredRecord held, Key key, CounterWrite write, int nowSeconds) {
-        CounterState state = stateOf(held, nowSeconds - GRACE_SECONDS);
+    /**
+     * The record after a client's write. The caller checks the limits.
+     *
+     * @param droppableSeconds shares that expire later are kept; at most {@code nowSeconds}
+     */
+    public StoredRecord write(
+            @Nullable StoredRecord held, Key key, CounterWrite write, int nowSeconds, int droppableSeconds) {
+        CounterState state = stateOf(held, droppableSeconds - GRACE_SECONDS);
         Dot name = write.dot();
         List<Tally.Share> open = openShares(state, held == null ? null : held.own(), name.actor());
         if (write.deletes()) {

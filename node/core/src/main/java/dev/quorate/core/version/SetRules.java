@@ -27,6 +27,7 @@ public class SetRules {
      * @param written the added items, or else one tombstone; newly minted, ascending by dot
      * @param superseded selects the items that are removed or added again
      * @param ownFrom the first of its own dots that the write may claim to have seen
+     * @param droppableSeconds items that expire later are kept; at most {@code nowSeconds}
      */
     StoredRecord write(
             @Nullable StoredRecord held,
@@ -34,13 +35,14 @@ public class SetRules {
             List<Sibling> written,
             Predicate<Bytes> superseded,
             long ownFrom,
-            int nowSeconds) {
+            int nowSeconds,
+            int droppableSeconds) {
         Dot last = written.get(written.size() - 1).dot();
         CausalContext context =
                 held == null ? CausalContext.EMPTY : held.object().context();
         List<Sibling> siblings = new ArrayList<>();
         for (Sibling sibling : held == null ? List.<Sibling>of() : held.object().siblings()) {
-            if (sibling.isValue() && sibling.expirySeconds() > nowSeconds && !superseded.test(sibling.value())) {
+            if (sibling.isValue() && sibling.expirySeconds() > droppableSeconds && !superseded.test(sibling.value())) {
                 siblings.add(sibling);
             } else {
                 context = renewed(context, sibling.dot(), nowSeconds);

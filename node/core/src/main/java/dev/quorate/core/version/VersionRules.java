@@ -180,9 +180,14 @@ public class VersionRules {
 
     /** The record to store for a client's write to a set; see {@link SetRules#write}. */
     public StoredRecord updateSet(
-            @Nullable StoredRecord local, Key key, List<Sibling> written, Predicate<Bytes> superseded, int nowSeconds) {
+            @Nullable StoredRecord local,
+            Key key,
+            List<Sibling> written,
+            Predicate<Bytes> superseded,
+            int nowSeconds,
+            int droppableSeconds) {
         return sets.write(
-                local, key, written, superseded, ownFrom(local, written.get(0).dot()), nowSeconds);
+                local, key, written, superseded, ownFrom(local, written.get(0).dot()), nowSeconds, droppableSeconds);
     }
 
     private StoredRecord recordOf(

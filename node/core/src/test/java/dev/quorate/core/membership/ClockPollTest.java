@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /** The right origin is 0 throughout. */
 class ClockPollTest {
     private static final long YEAR = 365 * 86_400_000L;
-    private static final TimeSetting STARTING = new TimeSetting(Trust.UNKNOWN, 0, 0, ClusterClock.ANY_SLACK);
-    private static final TimeSetting RUNNING = new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.TOLERANCE_MILLIS);
+    private static final TimeSetting STARTING = TimeSetting.AT_START;
+    private static final TimeSetting RUNNING = new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.TOLERANCE_MILLIS, 0);
 
     /** The peers that answer do so at once, and do not know the cluster's time. */
     private static ClockPoll poll(int members, long own, long... answers) {
@@ -76,11 +76,17 @@ class ClockPollTest {
     }
 
     @Test
-    void startingNodesThatDisagreeWaitForTheOthersAndThenTakeTheEarlierTime() {
+    void startingNodesThatDisagreeWaitForTheOthersAndThenDoubtTheLaterClock() {
         assertThat(poll(3, YEAR, 0).conclude(STARTING, false).trust()).isEqualTo(Trust.UNKNOWN);
         assertThat(poll(3, YEAR, 0).conclude(STARTING, true))
-                .extracting(TimeSetting::trust, TimeSetting::originMillis)
-                .containsExactly(Trust.ASSUMED, 0L);
+                .extracting(TimeSetting::trust, TimeSetting::originMillis, TimeSetting::doubtMillis)
+                .containsExactly(Trust.ASSUMED, YEAR, YEAR);
+        assertThat(poll(3, 0, YEAR).conclude(STARTING, true).doubtMillis()).isZero();
+        assertThat(poll(3, 0).conclude(STARTING, true).doubtMillis()).isEqualTo(ClusterClock.ANY_DOUBT);
+    }
+
+    @Test
+    void twoStartingNodesWithoutAThirdTakeTheEarlierTime() {
         assertThat(poll(2, YEAR, 0).conclude(STARTING, false))
                 .extracting(TimeSetting::trust, TimeSetting::originMillis)
                 .containsExactly(Trust.AGREED, 0L);
@@ -94,7 +100,7 @@ class ClockPollTest {
 
         poll.abstained();
         assertThat(poll.conclude(STARTING, false))
-                .isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.ANY_SLACK));
+                .isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.ANY_SLACK, 0));
     }
 
     @Test

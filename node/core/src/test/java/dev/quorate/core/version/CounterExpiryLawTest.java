@@ -84,7 +84,7 @@ class CounterExpiryLawTest {
             Dot dot = new Dot(new Actor(1, at + 1, boots[at]), ++sequence);
             OptionalLong added = amount == 0 ? OptionalLong.empty() : OptionalLong.of(amount);
             var write = new CounterRules.CounterWrite(deletes, added, dot, 1, expiry, ensures);
-            known[at] = new Known(rules.write(record(at), KEY, write, now), ends);
+            known[at] = new Known(rules.write(record(at), KEY, write, now, now), ends);
         }
 
         void merge(int at, Known other) {

@@ -135,6 +135,7 @@ class MergingLawTest {
                             held,
                             KEY,
                             new CounterRules.CounterWrite(removes, amount, dot, dot.sequence(), expiry, ensures),
+                            now,
                             now);
         }
         Bytes value = Bytes.utf8("v" + random.nextInt(4));
@@ -148,6 +149,6 @@ class MergingLawTest {
                 type == BucketType.LATEST);
         return type == BucketType.LATEST
                 ? rules.putLatest(held, KEY, written, now)
-                : rules.updateSet(held, KEY, List.of(written), value::equals, now);
+                : rules.updateSet(held, KEY, List.of(written), value::equals, now, now);
     }
 }

@@ -11,10 +11,10 @@ import java.util.List;
 
 /**
  * Makes wall clocks wrong. Single wrong clocks stay within what the nodes promise to bear: they are a minority of the members in every ring, all nodes
- * run a release that agrees on the time, and no node waits so long for the time that it assumes one. The operator corrects them before any of that ends.
+ * run a release that agrees on the time, and no node waits so long for the time that it assumes its wrong one. The operator corrects them before any of that ends.
  */
 final class ClockFaults {
-    private static final long SECOND = 1_000_000_000L;
+    private static final long WATCH_NANOS = 250_000_000L;
 
     /** Clearly more than the second by which a clock may be off and still be used, and than the skew of the right ones. */
     private static final double LEAST_MILLIS = 3_000;
@@ -28,7 +28,6 @@ final class ClockFaults {
     // A node that was away may start with any of them.
     private final List<RingState> rings = new ArrayList<>();
     private boolean allWrong;
-    private boolean watching;
 
     ClockFaults(
             NodeSettings settings, ChaosCalendar calendar, MachineRoom room, AgreedRing ring, Situations situations) {
@@ -51,7 +50,7 @@ final class ClockFaults {
     }
 
     void setOneWrong(SimMachine machine, Fault fault) {
-        if (allWrong || settings.goesByOwnClocks()) {
+        if (allWrong || settings.goesByOwnClocks() || isUnconfirmed(machine)) {
             return;
         }
         machine.clock().setError(errorMillis(fault));
@@ -63,22 +62,25 @@ final class ClockFaults {
         if (fault.pick() % 3 != 0) {
             calendar.later(fault, () -> machine.clock().setError(0));
         }
-        if (!watching) {
-            watching = true;
-            watchStarts(0);
-        }
+        watchStarts(machine, 0);
     }
 
-    /** @param secondsUnknown for how long some node has not known the time */
-    private void watchStarts(int secondsUnknown) {
-        boolean unknown = room.machines().stream()
-                .map(SimMachine::process)
-                .anyMatch(process -> process != null
-                        && process.core().whole().timekeeper().status().trust() == ClusterClock.Trust.UNKNOWN);
-        if (secondsUnknown >= Timekeeper.PATIENCE.toSeconds() * 3 / 4) {
-            correctAll();
+    private static boolean isUnconfirmed(SimMachine machine) {
+        SimProcess process = machine.process();
+        return process != null && process.core().whole().timekeeper().status().trust() != ClusterClock.Trust.AGREED;
+    }
+
+    /** @param unconfirmedNanos for how long the machine's node has not known the time */
+    private void watchStarts(SimMachine machine, long unconfirmedNanos) {
+        if (allWrong || !machine.clock().isWrong()) {
+            return;
         }
-        calendar.after(SECOND, () -> watchStarts(unknown ? secondsUnknown + 1 : 0));
+        if (unconfirmedNanos >= Timekeeper.PATIENCE.toNanos() * 3 / 4) {
+            machine.clock().setError(0);
+            return;
+        }
+        long next = isUnconfirmed(machine) ? unconfirmedNanos + WATCH_NANOS : 0;
+        calendar.after(WATCH_NANOS, () -> watchStarts(machine, next));
     }
 
     void setAllWrong(Fault fault) {
@@ -106,10 +108,11 @@ final class ClockFaults {
         return 2 * wrong < members.size();
     }
 
+    /** No start is watched from here on. */
     void heal() {
-        if (allWrong) {
-            correctAll();
-        }
+        room.machines().stream()
+                .filter(machine -> allWrong || machine.process() == null || isUnconfirmed(machine))
+                .forEach(machine -> machine.clock().setError(0));
     }
 
     private void correctAll() {
