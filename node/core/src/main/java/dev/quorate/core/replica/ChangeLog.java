@@ -228,7 +228,7 @@ public final class ChangeLog {
         return local.keyspace().feedOf(record.key().bucketId());
     }
 
-    /** The first expiry of a value, an item or a share after the record's last change; or {@link DueTable#NEVER}. */
+    /** The first expiry of a value, an item, a share or a scheduled delete after the record's last change; or {@link DueTable#NEVER}. */
     public static int nextExpiry(StoredRecord record) {
         int after = changedSeconds(record);
         int next = DueTable.NEVER;
@@ -236,6 +236,9 @@ public final class ChangeLog {
         if (counter != null) {
             for (Tally.Share share : counter.added().shares()) {
                 next = share.expirySeconds() > after ? Math.min(next, share.expirySeconds()) : next;
+            }
+            for (int scheduled : counter.scheduled().keySet()) {
+                next = scheduled > after ? Math.min(next, scheduled) : next;
             }
             return next;
         }
