@@ -60,8 +60,8 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         }
     }
 
-    CopyWrites writes() {
-        return new CopyWrites(name, type(), CopyWrites.Expiry.SAME_TIME);
+    CopyWrites writes(Topology topology) {
+        return new CopyWrites(name, type(), CopyWrites.Expiry.SAME_TIME, Levels.allowExactExpiry(topology));
     }
 
     private TypeName type() {

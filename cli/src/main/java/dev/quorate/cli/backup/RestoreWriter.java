@@ -107,7 +107,7 @@ record RestoreWriter(
 
     private boolean write(List<ScanResponse.Entry> keys, String bucket, boolean areChanges, RotatingConnection cluster)
             throws InterruptedException {
-        CopyWrites writes = Objects.requireNonNull(targets.get(bucket)).writes();
+        CopyWrites writes = Objects.requireNonNull(targets.get(bucket)).writes(topology);
         AtomicBoolean absent = new AtomicBoolean(empty.contains(bucket));
         // Only the attempt that succeeds counts.
         CopyTally tally = cluster.patiently(connection -> {

@@ -107,7 +107,10 @@ final class BucketCopyCommand extends KvctlCommand {
                         new ScanPosition(arguments, resume, terminal().err())) {
             Topology targetTopology = target.topology();
             CopyWrites writes = new CopyWrites(
-                    to, prepare(source.topology(), targetTopology, targetNodes), CopyWrites.Expiry.REMAINING_LIFE);
+                    to,
+                    prepare(source.topology(), targetTopology, targetNodes),
+                    CopyWrites.Expiry.REMAINING_LIFE,
+                    Levels.allowExactExpiry(targetTopology));
             try {
                 copy(source, new CopyTarget(target, targetTopology, writes, overwrite, tally), position, tally);
             } catch (CommandFailure failure) {

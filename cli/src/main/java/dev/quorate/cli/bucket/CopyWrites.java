@@ -18,8 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The writes that give a key the values of its original, in a bucket of one type. */
-public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
+/**
+ * The writes that give a key the values of its original, in a bucket of one type.
+ *
+ * @param namesTimes whether the cluster's level lets a put name the time of its expiry
+ */
+public record CopyWrites(String bucket, TypeName type, Expiry expiry, boolean namesTimes) {
 
     /** How a copy gets the expiry of its original. */
     public enum Expiry {
@@ -85,7 +89,7 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
                 .setValue(value.getValue())
                 .setContext(held.getContext());
         if (value.hasExpireTime()) {
-            put.setOptions(expiryOf(value, now));
+            put.setOptions(shortensLinearizable(value, held) ? shortened(value, now) : expiryOf(value, now));
         }
         if (type == TypeName.counter) {
             // No read would find it on a fallback.
@@ -95,6 +99,27 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
             put.getOptionsBuilder().setAttempt(2);
         }
         return put;
+    }
+
+    /** A compare-and-set with a kept expiry would leave such a key its later one. */
+    private boolean shortensLinearizable(Sibling value, GetResponse held) {
+        return type == TypeName.linearizable
+                && held.getSiblingsList().stream()
+                        .anyMatch(present ->
+                                present.hasExpireTime() && endOf(present).isAfter(endOf(value)));
+    }
+
+    private static Instant endOf(Sibling value) {
+        return Instant.ofEpochSecond(
+                value.getExpireTime().getSeconds(), value.getExpireTime().getNanos());
+    }
+
+    private WriteOptions shortened(Sibling value, Instant now) {
+        return namesTimes
+                ? WriteOptions.newBuilder().setExpireTime(value.getExpireTime()).build()
+                : WriteOptions.newBuilder()
+                        .setExpireAfter(Lifetimes.remaining(value, now))
+                        .build();
     }
 
     /** One for each expiry. They may take effect in any order, so each makes room by removing the items that the original lacks. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.backup.RotatingConnection;
 import dev.quorate.cli.bucket.CopyWrites;
 import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.Consistency;
@@ -30,9 +31,13 @@ final class BulkBucket {
     private final CopyWrites writes;
     private final AtomicLong checkedLifeSeconds = new AtomicLong();
 
-    private BulkBucket(Topology.Bucket bucket) {
+    private BulkBucket(Topology topology, Topology.Bucket bucket) {
         this.bucket = bucket;
-        writes = new CopyWrites(bucket.getName(), TypeName.of(bucket.getType()), CopyWrites.Expiry.SAME_TIME);
+        writes = new CopyWrites(
+                bucket.getName(),
+                TypeName.of(bucket.getType()),
+                CopyWrites.Expiry.SAME_TIME,
+                Levels.allowExactExpiry(topology));
     }
 
     /** Handles one key of a scan. */
@@ -44,7 +49,7 @@ final class BulkBucket {
         return topology.getBucketsList().stream()
                 .filter(bucket -> bucket.getName().equals(name))
                 .findFirst()
-                .map(BulkBucket::new)
+                .map(bucket -> new BulkBucket(topology, bucket))
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.NOT_FOUND,
                         "there is no bucket " + name + ", or this user has no right in it",

@@ -104,6 +104,10 @@ public final class Levels {
         require(RUNS_AND_CHANGES, topology, feature);
     }
 
+    public static boolean allowExactExpiry(Topology topology) {
+        return topology.getLevel() >= EXACT_EXPIRY;
+    }
+
     /** As {@link #requireLifecycle}. */
     public static void requireExactExpiry(Topology topology, String feature) {
         require(EXACT_EXPIRY, topology, feature);
