@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
             "Only buckets with N=1 need this. Until then, keys that may be lost fail with",
             "RECORD_CORRUPT. Afterwards they are absent, and you can restore them from a",
             "backup. Readable keys are not changed. If a bucket has a change feed, its",
-            "cursors expire, and the command needs a majority of the voters.",
+            "cursors expire. For such a bucket, and for a linearizable one, the command",
+            "needs a majority of the voters.",
             "",
             "Example:",
             "  kvctl repair accept-loss n2 --yes"

@@ -12,12 +12,13 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A key whose latest state was lost with a majority of its disks goes on with higher versions. */
+/** A key whose latest state was lost with a majority of its disks, or with its only copy, goes on with higher versions. */
 class LostVersionsTest {
-    private final ConsensusWorld world = new ConsensusWorld(3, right -> right);
+    private ConsensusWorld world = new ConsensusWorld(3, right -> right);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -35,6 +36,21 @@ class LostVersionsTest {
         world.pass(Duration.ofSeconds(40));
 
         assertThat(put(C)).isGreaterThan(lost);
+    }
+
+    @Test
+    void versionsRiseAfterTheLossOfTheOnlyCopyIsAcceptedUnderALaterRing() {
+        world = new ConsensusWorld(1, right -> right);
+        long lost = put(A);
+        world.node(A).storage.findDamagedBlock();
+        world.pass(Duration.ofSeconds(5));
+
+        world.change(edit -> edit, A);
+        var accepted = world.node(A).core().shard().replica().lost().accept();
+        world.pass(Duration.ofSeconds(5));
+
+        assertThat(accepted).isCompleted();
+        assertThat(put(A)).isGreaterThan(lost);
     }
 
     private void replaceDisk(int number) {

@@ -362,6 +362,23 @@ public final class Topology {
         feedRestarts.restart(hasLostKeys, timeout, done);
     }
 
+    /** Call before this node gives up keys of these buckets. It restarts their feeds, and makes later versions exceed the lost ones. */
+    public void prepareLoss(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
+        RingState before = keeper.state();
+        if (before.buckets().buckets().stream().noneMatch(hasLostKeys.and(VersionRanges::hasVersions))) {
+            feedRestarts.restart(hasLostKeys, timeout, done);
+            return;
+        }
+        Duration half = timeout.dividedBy(2);
+        proposer.submit(VersionRanges.leaving(before.version()), half, outcome -> {
+            if (outcome instanceof ChangeOutcome.Committed) {
+                feedRestarts.restart(hasLostKeys, half, done);
+            } else {
+                done.accept(outcome);
+            }
+        });
+    }
+
     /** Only if the bucket of that name has that id. */
     public void dropBucket(String name, int id, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(bucketChanges.drop(name, id), timeout, done);

@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.RingVersion;
 import java.util.List;
 
 /**
@@ -41,6 +42,13 @@ final class VersionRanges {
                                 bucket.type(), Math.min(bucket.firstVersion() + STEP, Bucket.MAX_FIRST_VERSION))
                         : bucket)
                 .toList());
+    }
+
+    /** Any later ring has a higher base, so a key that starts anew under it repeats no version from that ring. */
+    static Change leaving(RingVersion used) {
+        return ring -> ring.version().compareTo(used) > 0
+                ? Change.Step.Done.INSTANCE
+                : new Change.Step.To(ring.edit().build());
     }
 
     static boolean hasVersions(Bucket bucket) {

@@ -80,8 +80,8 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
     @Override
     public void acceptLoss(AcceptLossRequest request, StreamObserver<AcceptLossResponse> observer) {
         Duration patience = Answers.patience();
-        // The feeds come first, so that no crash leaves the loss unreported. No scan shows a lost key meanwhile.
-        Consumer<ChangeOutcome> restarted = outcome -> outcome.match(
+        // The ring comes first, so that no crash leaves the loss unreported. No scan shows a lost key meanwhile.
+        Consumer<ChangeOutcome> prepared = outcome -> outcome.match(
                 committed -> {
                     giveUpLostKeys(observer);
                     return true;
@@ -90,7 +90,7 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
                 unknown -> Answers.fail(observer, StatusMapping.of(unknown)));
         core.ask(
                 shard -> shard.replica().lost().report(),
-                losses -> core.whole().topology().restartFeeds(LossReport.sum(losses)::concerns, patience, restarted));
+                losses -> core.whole().topology().prepareLoss(LossReport.sum(losses)::concerns, patience, prepared));
     }
 
     private void giveUpLostKeys(StreamObserver<AcceptLossResponse> observer) {
