@@ -114,9 +114,13 @@ final class StorageFormatIT {
         for (String cluster : List.of("east", "west")) {
             assertThat(run(KVCTL, "get", "cart", "--cluster", cluster)).contains("book", "lamp");
             assertThat(run(KVCTL, "get", "before", "--cluster", cluster)).contains("the cut");
-            assertThat(run(KVCTL, "link", "status", "--cluster", cluster))
-                    .as("no comparison had to find a key")
-                    .containsPattern("ago +0 keys");
+            String compared = await().atMost(PATIENCE)
+                    .pollInSameThread()
+                    .ignoreException(AssertionError.class)
+                    .until(
+                            () -> run(KVCTL, "link", "status", "--cluster", cluster),
+                            status -> status.contains(" ago "));
+            assertThat(compared).as("no comparison had to find a key").containsPattern("ago +0 keys");
         }
         run(KVCTL, "cluster", "upgrade", "--yes", "--cluster", "east");
         await().atMost(PATIENCE).until(() -> isConverted(east));
