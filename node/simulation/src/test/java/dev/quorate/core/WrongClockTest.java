@@ -75,6 +75,16 @@ class WrongClockTest {
     }
 
     @Test
+    void aStartWithRightClocksWindsNothingBack() {
+        LifecycleWorld world = new LifecycleWorld();
+        agree(world.cluster);
+
+        assertThat(world.cluster.nodes()).allMatch(node -> node.count("clock_rewinds_total") == 0);
+        assertThat(HybridClock.millisOf(world.replica(world.a).hybridClock().last()))
+                .isEqualTo(millis(world, world.a));
+    }
+
+    @Test
     void aClockThatCreepsAwayIsSetAside() {
         LifecycleWorld world = new LifecycleWorld();
         agree(world.cluster);

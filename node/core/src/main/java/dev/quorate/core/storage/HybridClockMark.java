@@ -138,7 +138,7 @@ public final class HybridClockMark {
 
     /** Whether the clock, or the mark at which the next process would start, is far ahead of the wall clock. */
     public boolean isFarAhead() {
-        return clock.isFarAhead() || clock.isFarAhead(committed - AHEAD_OF_WALL);
+        return clock.isFarAhead() || clock.isFarAhead(Math.max(0, committed - AHEAD_OF_WALL));
     }
 
     /** Brings the clock back if it is far ahead. The batch must be committed before any time is issued. */
