@@ -3,6 +3,7 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonParser;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
@@ -195,6 +196,36 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "get", "large")).contains("large ".repeat(1000));
         assertThat(run(KVCTL, "watch", "--bucket", "carts", "--existing", "--until-complete"))
                 .contains("book", "lamp");
+    }
+
+    /**
+     * Commit ab42061c wrote one node. The bucket {@code locks} was dropped and restored, and a later one, {@code gone}, was dropped. The counter got its
+     * expiry at 40, and the feed of {@code carts} has been read.
+     */
+    @Test
+    void keepsTheExactExpiriesAndDroppedVersionsOfFormat8() throws Exception {
+        long versionInGone = 4_785_156_208_460_801L;
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-8.tar.gz");
+        run(KVCTL, "dev", "up");
+
+        assertThat(run(KVCTL, "get", "k", "--bucket", "locks", "-o", "json"))
+                .contains(
+                        "\"value\":\"holder\"",
+                        "\"version\":\"4503676936782849\"",
+                        "\"expires\":\"2036-06-01T00:00:00.250Z\"");
+        assertThat(run(KVCTL, "incr", "k", "--bucket", "calls", "-o", "json"))
+                .contains("\"value\":\"42\"", "\"expires\":\"2035-03-17T14:55:39Z\"");
+        assertThat(run(KVCTL, "watch", "--bucket", "carts", "--existing", "--until-complete"))
+                .contains("book", "lamp");
+
+        run(KVCTL, "bucket", "create", "gone", "--type", "linearizable");
+        String counted = run(KVCTL, "incr", "k", "--bucket", "gone", "-o", "json");
+        assertThat(JsonParser.parseString(counted)
+                        .getAsJsonObject()
+                        .get("version")
+                        .getAsLong())
+                .as("a whole step above the dropped bucket")
+                .isGreaterThan(versionInGone + (1L << 48));
     }
 
     /** Raises the level, and writes and reads until all nodes have converted their records. */
