@@ -81,7 +81,10 @@ final class ExpiryChecks {
                     "no value can expire " + millis / 1000
                             + " s after 1970: pass the expire_time of a read, unchanged");
         }
-        if (!fixed.kept() && seconds > local.lifetimes().expiryAfter(longest)) {
+        // Without the time, ClockGate refuses the write in a way that lets the client try again.
+        if (!fixed.kept()
+                && local.node().time().isKnown()
+                && seconds > local.lifetimes().expiryAfter(longest)) {
             throw ClientGate.invalid(
                     "expire_time",
                     Instant.ofEpochMilli(millis) + " is more than " + longest + " s ahead, which is the longest life in"
