@@ -253,6 +253,7 @@ public final class LocalCluster implements ProxiedNetwork {
             Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
             readiness.awaitRecovery(started);
             readiness.awaitMesh(started);
+            readiness.awaitTime();
             return took;
         }
     }

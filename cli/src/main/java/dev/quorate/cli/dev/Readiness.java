@@ -8,10 +8,13 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.NodeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -19,6 +22,9 @@ import java.util.function.Consumer;
 final class Readiness {
     private static final Duration POLL = Duration.ofMillis(40);
     private static final Duration RECOVERY_PATIENCE = Duration.ofSeconds(10);
+
+    /** A slow link may keep a node from ever comparing its clock. */
+    private static final Duration CLOCK_PATIENCE = Duration.ofSeconds(10);
 
     private final ClusterFolder folder;
     private final ClusterFile cluster;
@@ -110,9 +116,7 @@ final class Readiness {
             }
         }
         FaultPlan faults = FaultPlan.read(folder);
-        List<ClusterFile.Node> alive = cluster.nodes().stream()
-                .filter(node -> node.alive() && !LocalCluster.paused(node))
-                .toList();
+        List<ClusterFile.Node> alive = running();
         boolean whole = alive.size() == cluster.nodes().size()
                 && faults.disturbances().values().stream().noneMatch(Disturbance::cut);
         // Not all owners: a node that lost its disk answers reads only after its recovery, perhaps minutes later.
@@ -124,8 +128,7 @@ final class Readiness {
                 if (started.contains(node)) {
                     logs.requireAlive(node);
                 }
-                List<String> peers = alive.stream()
-                        .filter(peer -> peer.number() != node.number() && !faults.cuts(node.number(), peer.number()))
+                List<String> peers = peers(node, alive, faults).stream()
                         .map(ClusterFile.Node::id)
                         .toList();
                 if (probe.reaches(node, peers) && (!whole || probe.readsFrom(node, quorum))) {
@@ -135,6 +138,60 @@ final class Readiness {
             waiting.removeAll(connected);
             pause(waiting, "does not reach its peers, or cannot read every key,");
         }
+    }
+
+    /**
+     * Until the nodes know the cluster's time. Without it they refuse expiries and most types of bucket, although they are connected and answer plain reads.
+     * A node that lacks the peers for that gets a warning and no wait, because its user may be about to start them.
+     */
+    void awaitTime() throws IOException, InterruptedException {
+        FaultPlan faults = FaultPlan.read(folder);
+        List<ClusterFile.Node> alive = running();
+        boolean sound =
+                alive.size() == cluster.nodes().size() && faults.disturbances().isEmpty();
+        long leaveAtNanos = Math.min(giveUpAtNanos, System.nanoTime() + CLOCK_PATIENCE.toNanos());
+        List<ClusterFile.Node> waiting = new ArrayList<>(alive);
+        while (true) {
+            Map<String, NodeClock> clocks = clocksOf(waiting);
+            waiting.removeIf(node -> clocks.getOrDefault(node.id(), NodeClock.getDefaultInstance())
+                    .getConfirmed());
+            boolean inReach = waiting.stream()
+                    .map(node -> peers(node, alive, faults))
+                    .anyMatch(peers -> peers.size() + 1 > cluster.nodes().size() / 2 || !waiting.containsAll(peers));
+            if (!inReach || (!sound && System.nanoTime() > leaveAtNanos)) {
+                clocks.forEach(this::warnIfUnconfirmed);
+                return;
+            }
+            pause(waiting, "does not know the cluster's time");
+        }
+    }
+
+    /** Without the nodes that do not answer. A node of release 1.0.0 goes by its own clock, which counts as confirmed. */
+    private Map<String, NodeClock> clocksOf(List<ClusterFile.Node> nodes) {
+        NodeClock own = NodeClock.newBuilder().setConfirmed(true).build();
+        Map<String, NodeClock> clocks = new LinkedHashMap<>();
+        for (ClusterFile.Node node : nodes) {
+            probe.status(node).ifPresent(status -> clocks.put(node.id(), status.hasClock() ? status.getClock() : own));
+        }
+        return clocks;
+    }
+
+    private void warnIfUnconfirmed(String id, NodeClock clock) {
+        if (!clock.getConfirmed()) {
+            progress.accept("warning: " + id + ": " + clock.getProblem() + "\nnext: " + clock.getNext());
+        }
+    }
+
+    private List<ClusterFile.Node> running() {
+        return cluster.nodes().stream()
+                .filter(node -> node.alive() && !LocalCluster.paused(node))
+                .toList();
+    }
+
+    private static List<ClusterFile.Node> peers(ClusterFile.Node node, List<ClusterFile.Node> alive, FaultPlan faults) {
+        return alive.stream()
+                .filter(peer -> peer.number() != node.number() && !faults.cuts(node.number(), peer.number()))
+                .toList();
     }
 
     private void pause(List<ClusterFile.Node> waiting, String what) throws InterruptedException {

@@ -5,17 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.NodeClock;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadinessTest {
     @TempDir
     Path temporary;
+
+    private final List<String> progress = new ArrayList<>();
+    private final AtomicInteger questions = new AtomicInteger();
 
     @Test
     void nodeWhoseAdministrationDoesNotAnswerIsNotCalledReady() throws Exception {
@@ -24,7 +38,6 @@ class ReadinessTest {
         ClusterFile.Node node = new ClusterFile.Node(1, 1, 2, 3, "256m", process);
         ClusterFile cluster = new ClusterFile("id", 1, List.of(node), Optional.empty());
         ClusterFolder folder = new ClusterFolder(temporary);
-        List<String> progress = new ArrayList<>();
         new Readiness(folder, cluster, new NodeLogs(folder), progress::add, System.nanoTime(), Duration.ofMillis(100))
                 .awaitRecovery(List.of(node));
         assertThat(progress)
@@ -32,5 +45,65 @@ class ReadinessTest {
                 .asString()
                 .contains("does not answer at its administration port")
                 .doesNotContain("ready");
+    }
+
+    @Test
+    void nodeIsReadyOnlyWhenItKnowsTheTime() throws Exception {
+        awaitTime(1, 3);
+
+        assertThat(questions).hasValue(3);
+        assertThat(progress).isEmpty();
+    }
+
+    @Test
+    void nodeThatStartsWithoutAMajorityIsNotAwaitedButNamed() throws Exception {
+        awaitTime(3, Integer.MAX_VALUE);
+
+        assertThat(questions).hasValue(1);
+        assertThat(progress).containsExactly("warning: n1: it refuses\nnext: start the others");
+    }
+
+    /** Only the first node runs. It knows the time from that answer on. */
+    private void awaitTime(int members, int confirmedAnswer) throws Exception {
+        Server admin = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new NodeServiceGrpc.NodeServiceImplBase() {
+                    @Override
+                    public void getNodeStatus(
+                            GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> answer) {
+                        NodeClock.Builder clock = NodeClock.newBuilder()
+                                .setConfirmed(questions.incrementAndGet() >= confirmedAnswer)
+                                .setProblem("it refuses")
+                                .setNext("start the others");
+                        answer.onNext(GetNodeStatusResponse.newBuilder()
+                                .setClock(clock)
+                                .build());
+                        answer.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        try {
+            ProcessIdentity process =
+                    ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+            List<ClusterFile.Node> nodes = IntStream.rangeClosed(1, members)
+                    .mapToObj(number ->
+                            new ClusterFile.Node(number, 1, 2, admin.getPort(), "256m", number == 1 ? process : null))
+                    .toList();
+            ClusterFile cluster = new ClusterFile("id", members, nodes, Optional.empty());
+            ClusterFolder folder = new ClusterFolder(temporary);
+            // Loads the classes, which may take longer than a probe waits.
+            var unused = new NodeProbe(folder, cluster, Duration.ofMinutes(1)).status(nodes.get(0));
+            questions.set(0);
+            new Readiness(
+                            folder,
+                            cluster,
+                            new NodeLogs(folder),
+                            progress::add,
+                            System.nanoTime(),
+                            Duration.ofMinutes(1))
+                    .awaitTime();
+        } finally {
+            admin.shutdownNow();
+        }
     }
 }
