@@ -8,8 +8,8 @@ import dev.quorate.cli.bulk.ImportCommand;
 import dev.quorate.cli.cert.CertGroup;
 import dev.quorate.cli.cluster.ClusterGroup;
 import dev.quorate.cli.cluster.PingCommand;
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.NetworkThread;
-import dev.quorate.cli.connect.QuorumAdvice;
 import dev.quorate.cli.dev.DevGroup;
 import dev.quorate.cli.hints.HintsGroup;
 import dev.quorate.cli.key.DelCommand;
@@ -363,9 +363,11 @@ public final class Kvctl {
 
     /** @return the exit code */
     private static int report(CommandFailure failure, PrintStream err, CommandSpec command) {
-        err.println("kvctl: " + withoutSecrets(failure.text()));
-        if (failure.nextStep() != null) {
-            err.println("next: " + QuorumAdvice.fitted(failure.nextStep(), command.optionsMap()::containsKey));
+        String text = withoutSecrets(failure.text());
+        String nextStep = failure.nextStep();
+        err.println("kvctl: " + (nextStep == null ? text : Advice.withoutThatOfNodes(text)));
+        if (nextStep != null) {
+            err.println("next: " + Advice.forOptions(nextStep, command.optionsMap()::containsKey));
         }
         return failure.exitCode().number();
     }

@@ -10,6 +10,8 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import dev.quorate.proto.kv.v1.IncrementRequest;
+import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.Limits;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
@@ -22,6 +24,8 @@ import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -52,6 +56,9 @@ final class FakeNode implements AutoCloseable {
     volatile int maxRecordBytes;
     /** Told with the limits. */
     volatile String clusterId = "";
+
+    /** Its level and buckets are told with the limits. */
+    volatile Topology topology = Topology.getDefaultInstance();
 
     final List<MultiWriteRequest> multiWrites = Collections.synchronizedList(new ArrayList<>());
     /** Ends the connection of a multi write after so many outcomes in total. */
@@ -124,7 +131,7 @@ final class FakeNode implements AutoCloseable {
                 return;
             }
             answer.onNext(GetTopologyResponse.newBuilder()
-                    .setTopology(Topology.newBuilder().setClusterId(clusterId))
+                    .setTopology(topology.toBuilder().setClusterId(clusterId))
                     .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))
                     .build());
             answer.onCompleted();
@@ -153,6 +160,16 @@ final class FakeNode implements AutoCloseable {
         public void delete(DeleteRequest request, StreamObserver<DeleteResponse> answer) {
             deletes.add(request);
             reply(answer, DeleteResponse.newBuilder().setReport(report()).build());
+        }
+
+        @Override
+        public void increment(IncrementRequest request, StreamObserver<IncrementResponse> answer) {
+            reply(answer, IncrementResponse.getDefaultInstance());
+        }
+
+        @Override
+        public void updateSet(UpdateSetRequest request, StreamObserver<UpdateSetResponse> answer) {
+            reply(answer, UpdateSetResponse.getDefaultInstance());
         }
 
         @Override

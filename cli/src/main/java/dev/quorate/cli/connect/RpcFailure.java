@@ -169,13 +169,13 @@ final class RpcFailure extends Exception {
         return switch (info.getReason()) {
             case "QUORUM_NOT_MET" ->
                 effect == Effect.WRITES
-                        ? "the write is not rolled back: read the key before you write again" + QuorumAdvice.with("--w")
-                        : "find the missing nodes with 'kvctl cluster status'" + QuorumAdvice.with("--r");
+                        ? "the write is not rolled back: " + Advice.READ_FIRST + Advice.fewerReplicas("--w")
+                        : "find the missing nodes with 'kvctl cluster status'" + Advice.fewerReplicas("--r");
             case "NOT_ENOUGH_REPLICAS_ALIVE" ->
                 (effect == Effect.WRITES ? "nothing was written; " : "")
-                        + "find the missing nodes with 'kvctl cluster status'" + QuorumAdvice.with("-c one");
+                        + "find the missing nodes with 'kvctl cluster status'" + Advice.fewerReplicas("-c one");
             case "WRONG_BUCKET_TYPE" -> "list the buckets and their types with 'kvctl bucket ls'";
-            case "OUTCOME_UNKNOWN" -> doubt(effect);
+            case "OUTCOME_UNKNOWN", "INTERNAL" -> doubt(effect);
             // A full set or counter has a cause, which says what to do.
             case "TOO_MANY_SIBLINGS" ->
                 info.containsMetadata("cause") ? null : "merge them first: kvctl key resolve KEY --value MERGED";
@@ -203,7 +203,7 @@ final class RpcFailure extends Exception {
     private static @Nullable String doubt(Effect effect) {
         return switch (effect) {
             case READS -> null;
-            case WRITES -> "the write may or may not have been applied: read the key before you write again";
+            case WRITES -> "the write may or may not have been applied: " + Advice.READ_FIRST;
             case CHANGES ->
                 "the change may or may not have been made: 'kvctl cluster plan' shows what is staged, 'kvctl cluster"
                         + " ring' what is in effect";

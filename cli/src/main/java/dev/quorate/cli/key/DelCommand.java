@@ -3,6 +3,7 @@ package dev.quorate.cli.key;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkDelete;
 import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -72,6 +73,11 @@ public final class DelCommand extends WriteCommand {
                     spec().commandLine(), spec().positionalParameters().get(0), "Missing required parameter: 'KEY'");
         }
         return deleteOne(key(argument));
+    }
+
+    @Override
+    protected String fitted(String nextStep) {
+        return prefix == null ? super.fitted(nextStep) : Advice.forOptions(nextStep, option -> false);
     }
 
     private ExitCode deleteAll(Key beginning) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +76,12 @@ public final class GetCommand extends KeyCommand {
         }
         GetResponse response;
         boolean severalItems;
+        boolean touchesSet = false;
         try (ClusterConnection cluster = connect()) {
             if (touch != null) {
-                Lifetimes.requireKept("--touch", touch, cluster.topology(), bucket());
+                Topology topology = cluster.topology();
+                Lifetimes.requireKept("--touch", touch, topology, bucket());
+                touchesSet = BucketTypes.of(topology, bucket()) == BucketType.BUCKET_TYPE_SET;
             }
             response = read(cluster, request.build());
             severalItems = response.getSiblingsCount() > 1
@@ -102,7 +106,10 @@ public final class GetCommand extends KeyCommand {
             }
         }
         if (touch != null && !siblings.isEmpty() && siblings.stream().noneMatch(Sibling::hasExpireTime)) {
-            say(key + " does not expire, and --touch adds no expiry; write it with 'kvctl put --ttl'");
+            say(key + " does not expire, and --touch adds no expiry; "
+                    + (touchesSet
+                            ? "add its items again with 'kvctl set add --ttl'"
+                            : "write it with 'kvctl put --ttl'"));
         }
         return siblings.isEmpty() && !contextOnly ? ExitCode.NOT_FOUND : ExitCode.OK;
     }

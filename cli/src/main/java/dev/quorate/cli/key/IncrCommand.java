@@ -2,6 +2,7 @@ package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.IncrementRequest;
@@ -45,6 +46,12 @@ public final class IncrCommand extends MutationCommand {
     @Nullable
     Duration ttl() {
         return ttl;
+    }
+
+    /** A read cannot tell this increment from those of others. */
+    @Override
+    protected String fitted(String nextStep) {
+        return Advice.forWrite(super.fitted(nextStep), "repeat the command only if it may count twice");
     }
 
     @Override

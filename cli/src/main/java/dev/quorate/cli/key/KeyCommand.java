@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
@@ -8,9 +9,12 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.RawText;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -26,6 +30,9 @@ abstract class KeyCommand extends KvctlCommand {
             "Read the key first, and let the new value expire when the present one does, or never if"
                     + " that has no expiry. --ttl then applies only if the key is absent.";
 
+    /** The node has just answered with an error, and knows the type without asking others. */
+    private static final Duration TYPE_PATIENCE = Duration.ofSeconds(3);
+
     @Option(
             names = {"-b", "--bucket"},
             paramLabel = "NAME",
@@ -36,6 +43,7 @@ abstract class KeyCommand extends KvctlCommand {
     private KeyArgument keys;
 
     private @Nullable ValueReader values;
+    private List<Endpoint> endpoints = List.of();
 
     final String bucket() {
         if (!RawText.isUtf8(bucket)) {
@@ -46,7 +54,23 @@ abstract class KeyCommand extends KvctlCommand {
     }
 
     final ClusterConnection connect() {
-        return new ClusterConnection(Endpoint.of(options()), options().timeout());
+        endpoints = Endpoint.of(options());
+        return new ClusterConnection(endpoints, options().timeout());
+    }
+
+    /** Asks for the bucket's type only here, so that a command which succeeds needs no second request. */
+    @Override
+    protected String fitted(String nextStep) {
+        if (endpoints.isEmpty() || !Advice.lowersQuorum(nextStep)) {
+            return nextStep;
+        }
+        Duration patience = Collections.min(List.of(options().timeout(), TYPE_PATIENCE));
+        try (ClusterConnection cluster = new ClusterConnection(endpoints, patience)) {
+            BucketType type = BucketTypes.of(cluster.topology(), bucket());
+            return Advice.forBucket(nextStep, type == BucketType.BUCKET_TYPE_LINEARIZABLE);
+        } catch (CommandFailure unanswered) {
+            return nextStep;
+        }
     }
 
     /** The key that an argument stands for. */

@@ -235,6 +235,10 @@ public final class LockCommand extends KeyCommand {
             case PRECONDITION_FAILED -> "wait for the lease with --wait DURATION or --wait forever";
             case WRONG_BUCKET_TYPE, BUCKET_NOT_FOUND ->
                 "name a bucket with --bucket; to add one: kvctl bucket create NAME --type linearizable";
+            case NOT_ENOUGH_REPLICAS_ALIVE, QUORUM_NOT_MET ->
+                "a lease needs a majority of the key's owners: find the missing nodes with 'kvctl cluster status'";
+            case DEADLINE, OUTCOME_UNKNOWN ->
+                "check the nodes with 'kvctl cluster status', and try again; a lease that was granted too late ends with its TTL";
             default -> null;
         };
         return new CommandFailure(

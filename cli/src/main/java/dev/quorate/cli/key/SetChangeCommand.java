@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -23,6 +24,11 @@ abstract class SetChangeCommand extends MutationCommand {
     private List<String> arguments;
 
     abstract UpdateSetRequest.Builder change(List<ByteString> items);
+
+    @Override
+    protected final String fitted(String nextStep) {
+        return Advice.forWrite(super.fitted(nextStep), "repeat the command, which is safe in a set");
+    }
 
     @Override
     protected final ExitCode run() {

@@ -53,6 +53,10 @@ public final class CommandFailure extends RuntimeException {
         return new CommandFailure(ExitCode.PRECONDITION, message, nextStep);
     }
 
+    CommandFailure withNextStep(String other) {
+        return other.equals(nextStep) ? this : new CommandFailure(exitCode, text(), other, this, nothingDone);
+    }
+
     public ExitCode exitCode() {
         return exitCode;
     }

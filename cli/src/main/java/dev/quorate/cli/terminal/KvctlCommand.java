@@ -26,7 +26,17 @@ public abstract class KvctlCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws Exception {
-        return statusOf(run());
+        try {
+            return statusOf(run());
+        } catch (CommandFailure failure) {
+            String general = failure.nextStep();
+            throw general == null ? failure : failure.withNextStep(fitted(general));
+        }
+    }
+
+    /** The next step after a failure, changed by what only this command knows. */
+    protected String fitted(String nextStep) {
+        return nextStep;
     }
 
     /** What the process exits with. A command that runs another program passes on that program's code. */

@@ -1,0 +1,94 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.Topology;
+import io.grpc.Status;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The next step after an error must work for the type of the bucket. */
+final class BucketAdviceTest {
+    private static final Map<String, String> WORDS_OF_NODES = Map.of(
+            "NOT_ENOUGH_REPLICAS_ALIVE",
+            "Nothing was written: wait for the nodes, or use a smaller R or W unless the bucket is linearizable.",
+            "QUORUM_NOT_MET",
+            "A write is not rolled back and may still be applied: read the key before you write again.",
+            "DEADLINE",
+            "A write may have been applied: read the key, or repeat the write with the same request_id and a higher attempt.");
+
+    @TempDir
+    Path folder;
+
+    private final FakeNode node = new FakeNode();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            LATEST       | get k          | NOT_ENOUGH_REPLICAS_ALIVE | status'; or require fewer replicas with -c one
+            LINEARIZABLE | get k          | NOT_ENOUGH_REPLICAS_ALIVE | status'; a linearizable bucket needs a majority of the key's owners
+            SIBLINGS     | put k v        | QUORUM_NOT_MET            | read the key before you write again; or require fewer replicas with --w
+            LINEARIZABLE | del k          | QUORUM_NOT_MET            | write again; a linearizable bucket needs a majority of the key's owners
+            COUNTER      | incr k         | QUORUM_NOT_MET            | only if it may count twice; or require fewer replicas with --w
+            LINEARIZABLE | incr k         | DEADLINE                  | applied: repeat the command only if it may count twice
+            SET          | set remove k v | DEADLINE                  | applied: repeat the command, which is safe in a set
+            """)
+    void theNextStepFitsTheBucketAndReplacesThatOfTheNode(String type, String command, String reason, String ending) {
+        hasBucket(BucketType.valueOf("BUCKET_TYPE_" + type));
+        refusesWith(reason);
+        String facts = WORDS_OF_NODES.get(reason).replaceFirst(":.*", ".");
+
+        assertThat(kvctl(command).err())
+                .startsWith("kvctl: " + node.endpoint() + ": " + facts + " [" + reason + "]\nnext: ")
+                .endsWith(ending + "\n");
+    }
+
+    @Test
+    void itStaysGeneralIfNoNodeTellsTheType() {
+        refusesWith("NOT_ENOUGH_REPLICAS_ALIVE");
+
+        Run run = kvctl("get k");
+
+        assertThat(run.exitCode()).isEqualTo(5);
+        assertThat(run.err()).endsWith("with -c one, unless the bucket is linearizable\n");
+    }
+
+    @Test
+    void aSetGetsAnExpiryByAnAddAndNotByAPut() {
+        hasBucket(BucketType.BUCKET_TYPE_SET);
+        node.found = GetResponse.newBuilder()
+                .addSiblings(FakeNode.sibling("pen", "1"))
+                .build();
+
+        assertThat(kvctl("get k --touch 1m").err())
+                .contains("kvctl set add --ttl")
+                .doesNotContain("kvctl put");
+    }
+
+    private void hasBucket(BucketType type) {
+        node.maxRecordBytes = 1000;
+        node.topology = Topology.newBuilder()
+                .setLevel(8)
+                .addBuckets(Topology.Bucket.newBuilder().setName("things").setType(type))
+                .build();
+    }
+
+    private void refusesWith(String reason) {
+        node.failure = FakeNode.refusal(Status.Code.UNAVAILABLE, reason, WORDS_OF_NODES.get(reason));
+    }
+
+    private Run kvctl(String command) {
+        return Run.of(folder, Map.of(), "", (command + " -b things -e " + node.endpoint()).split(" "));
+    }
+}
