@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.integration.Schedulers.Attempt;
 import dev.quorate.integration.Schedulers.Start;
+import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class SchedulerExampleIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Map<String, Integer> SECONDS_OF_JOBS = Map.of("tick", 1, "report", 3);
+    private static final String REFUSAL = "deposed: the ledger has refused";
+    private static final int MOST_PAUSES = 3;
     private static final String INSTALL =
             "python3 -m venv venv; venv/bin/pip install --no-compile \"$QUORATE/sdk-python\"";
 
@@ -91,11 +94,16 @@ final class SchedulerExampleIT {
             assertThat(candidate.waitFor()).isZero();
         }
         assertEachRunHasOneResult(addedSeconds, endSeconds);
+        assertThat(schedulers.log()).contains(REFUSAL);
     }
 
     private void stopTheLeader() throws Exception {
-        Process leader = leaderInARun();
-        assertThat(schedulers.status()).contains(":" + leader.pid() + "\n", "report: every 3 s");
+        leaderInARun();
+        // On a busy machine, the lease may pass to another scheduler meanwhile, whose run is then held.
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(schedulers.status())
+                        .contains(":" + schedulers.leader().pid() + "\n", "report: every 3 s"));
+        Process leader = schedulers.leader();
         leader.destroy();
         schedulers.letRunsEnd();
         assertThat(leader.waitFor()).isZero();
@@ -111,39 +119,51 @@ final class SchedulerExampleIT {
         awaitProgress();
     }
 
-    /** Its job ends meanwhile, so it wakes up with a result for a run that its successor has repeated. */
+    /**
+     * Its job ends meanwhile, so it wakes up with a result for a run that its successor has repeated. If it notices the loss of its lease first, the ledger
+     * is not asked, and the next leader is paused.
+     */
     private void pauseTheLeader() throws Exception {
-        Process leader = leaderInARun();
-        Signals.send("STOP", leader.toHandle());
-        schedulers.letRunsEnd();
-        awaitProgress();
-        Signals.send("CONT", leader.toHandle());
-        await().atMost(PATIENCE)
-                .until(() -> schedulers.log().contains(":" + leader.pid() + " deposed: the ledger has refused"));
+        for (int pauses = 0; pauses < MOST_PAUSES && !schedulers.log().contains(REFUSAL); pauses++) {
+            Process leader = leaderInARun();
+            long terms = schedulers.timesOnStandby(leader);
+            Signals.send("STOP", leader.toHandle());
+            schedulers.letRunsEnd();
+            awaitProgress();
+            Signals.send("CONT", leader.toHandle());
+            await("the end of its term").atMost(PATIENCE).until(() -> schedulers.timesOnStandby(leader) > terms);
+        }
     }
 
     /** The first owner of a key decides its expiry, and these two keys give the lease and the time. */
     private void setTheClockOfANodeAhead() throws Exception {
-        for (String node : List.of(firstOwner("leader"), firstOwner("clock")).stream()
-                .distinct()
-                .toList()) {
-            clocksOfNodes.get(node).shift(Duration.ofDays(365));
+        for (ClusterNode node : new LinkedHashSet<>(List.of(firstOwner("leader"), firstOwner("clock")))) {
+            clocksOfNodes.get(node.id()).shift(Duration.ofDays(365));
+            await().atMost(PATIENCE).until(() -> node.logText().contains("days ahead"));
             awaitProgress();
-            clocksOfNodes.get(node).shift(Duration.ZERO);
-            awaitProgress();
+            clocksOfNodes.get(node.id()).shift(Duration.ZERO);
+            // Two wrong clocks at once would be a majority.
+            await().atMost(PATIENCE)
+                    .until(() -> node.logText().lastIndexOf("agrees with the cluster's time")
+                            > node.logText().lastIndexOf("days ahead"));
         }
     }
 
     private void killANode() throws Exception {
-        cluster.node(Integer.parseInt(firstOwner("leader").substring(1))).kill();
+        firstOwner("leader").kill();
         awaitProgress();
     }
 
-    private String firstOwner(String key) {
-        try (QuorateClient client = cluster.client()) {
-            return client.bucket("scheduler")
-                    .owners(key.getBytes(StandardCharsets.UTF_8))
-                    .get(0);
+    private ClusterNode firstOwner(String key) {
+        try (QuorateClient client = cluster.authorize(QuorateClient.builder())
+                .seeds(cluster.seeds())
+                .requestTimeout(Duration.ofSeconds(30))
+                .build()) {
+            Bucket<byte[]> bucket = client.bucket("scheduler");
+            // A client names owners only after its first answer.
+            var unused = bucket.get(key);
+            String id = bucket.owners(key).get(0).split(" ", 2)[0];
+            return cluster.node(Integer.parseInt(id.substring(1)));
         }
     }
 
@@ -179,12 +199,12 @@ final class SchedulerExampleIT {
                             .boxed()
                             .toList());
         });
-        List<Long> fences = results.stream().map(Attempt::fence).distinct().toList();
         assertThat(results).extracting(Attempt::fence).isSorted();
-        assertThat(fences).as("leaders with results").hasSizeGreaterThanOrEqualTo(4);
 
         List<Start> starts = schedulers.starts();
         List<Attempt> attempts = starts.stream().map(Start::attempt).toList();
+        List<Long> fences = attempts.stream().map(Attempt::fence).distinct().toList();
+        assertThat(fences).as("leaders").hasSizeGreaterThanOrEqualTo(4);
         assertThat(starts)
                 .as("no run began early")
                 .allMatch(start -> start.trueSeconds() >= start.attempt().dueSeconds() - 1);

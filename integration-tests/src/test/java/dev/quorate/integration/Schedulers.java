@@ -135,6 +135,12 @@ final class Schedulers implements AutoCloseable {
         return new Attempt(words[0], Long.parseLong(words[1]), Long.parseLong(words[2]));
     }
 
+    long timesOnStandby(Process scheduler) throws IOException {
+        return log().lines()
+                .filter(line -> line.endsWith(":" + scheduler.pid() + " standing by"))
+                .count();
+    }
+
     String log() throws IOException {
         return Files.readString(work.resolve("schedulers.log"));
     }
