@@ -95,13 +95,11 @@ final class TestingPageIT {
 
     @Test
     void node() throws Exception {
-        install(
-                Sdk.TYPESCRIPT,
-                Sdk.TYPESCRIPT
-                        .recipe()
-                        .commands()
-                        .replace("npx tsx cart.mts", "")
-                        .replace(" tsx", ""));
+        // SdkIT installs it as its page says, which checks its types twice.
+        install(Sdk.TYPESCRIPT, """
+                mkdir node_modules; ln -s "$QUORATE/sdk-typescript" node_modules/quorate; cd "$QUORATE/sdk-typescript"
+                npm ci --ignore-scripts --prefer-offline; node_modules/.bin/tsc --noCheck --declaration false --declarationMap false
+                """);
 
         assertThat(runSection("Node.js")).contains("pass 1");
     }
@@ -165,6 +163,9 @@ final class TestingPageIT {
                 work.resolve("bin").toString(),
                 "KVCTL_TIMEOUT",
                 "30s",
+                // Else Go first analyses all packages that the SDK needs.
+                "GOFLAGS",
+                "-vet=off",
                 "TMPDIR",
                 work.resolve("tmp").toString());
         return Programs.run(List.of("sh", "-c", script), variables, shop, PATIENCE);
