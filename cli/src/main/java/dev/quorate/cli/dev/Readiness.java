@@ -23,7 +23,7 @@ final class Readiness {
     private static final Duration POLL = Duration.ofMillis(40);
     private static final Duration RECOVERY_PATIENCE = Duration.ofSeconds(10);
 
-    /** A slow link may keep a node from ever comparing its clock. */
+    /** For nodes that may never confirm the time: a slow link keeps them from comparing clocks, or they give no status. */
     private static final Duration CLOCK_PATIENCE = Duration.ofSeconds(10);
 
     private final ClusterFolder folder;
@@ -158,7 +158,8 @@ final class Readiness {
             boolean inReach = waiting.stream()
                     .map(node -> peers(node, alive, faults))
                     .anyMatch(peers -> peers.size() + 1 > cluster.nodes().size() / 2 || !waiting.containsAll(peers));
-            if (!inReach || (!sound && System.nanoTime() > leaveAtNanos)) {
+            boolean certain = sound && clocks.values().stream().anyMatch(clock -> !clock.getConfirmed());
+            if (!inReach || (!certain && System.nanoTime() > leaveAtNanos)) {
                 clocks.forEach(this::warnIfUnconfirmed);
                 return;
             }
