@@ -55,7 +55,7 @@ type claim struct {
 	// stored is true if the key had the value at the last answer, and written is its context then.
 	stored  bool
 	written []byte
-	// doubtSince is nil unless a put that has left then may still create the value.
+	// doubtSince is nil unless a put that has left then may still create the value, even after a release.
 	doubtSince *moment
 
 	mayHaveDeleted atomic.Bool
@@ -114,11 +114,8 @@ func (c *claim) take(ctx context.Context) error {
 		return keyError(c.key, ReasonWrongBucketType,
 			errors.New("the bucket was replaced by one that is not linearizable; no lease is held"))
 	case c.isHalfOver():
-		if err := c.restart(context.WithoutCancel(ctx)); err != nil {
-			return err
-		}
+		return c.restart(context.WithoutCancel(ctx))
 	}
-	c.doubtSince = nil
 	return nil
 }
 

@@ -149,6 +149,17 @@ func TestAPutThatLandsAfterTheCallHasFailedIsTakenBack(t *testing.T) {
 	n.awaitNoValue(t)
 }
 
+func TestAnEarlierPutThatLandsAfterTheReleaseIsTakenBack(t *testing.T) {
+	t.Parallel()
+	n, client := startTyped(t)
+	n.fail(1, ReasonOutcomeUnknown)
+	lease, err := client.Bucket("names").Lease(t.Context(), "key", time.Hour)
+	noError(t, err)
+	noError(t, lease.Release(t.Context()))
+	n.hold(&kvpb.Sibling{Value: lease.claim.value, Version: 9})
+	n.awaitNoValue(t)
+}
+
 func TestTimeInSuspendCountsForGood(t *testing.T) {
 	t.Parallel()
 	n, client := startTyped(t)

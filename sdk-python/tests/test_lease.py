@@ -75,6 +75,16 @@ class LeaseTest(VirtualTestCase):
         await asyncio.sleep(30)
         self.assertEqual(self.counts(), [0, 0, 0])
 
+    async def test_an_earlier_put_that_lands_after_the_release_is_taken_back(self) -> None:
+        await self.connected()
+        self.failure = "OUTCOME_UNKNOWN"
+        self.later(1, setattr, self, "failure", None)
+        await (await self.names.lease("key", HOUR, wait=math.inf)).release()
+        await asyncio.sleep(10)
+        self.value.append(self.a.requests[0].value)
+        await asyncio.sleep(5)
+        self.assertEqual(self.value, [])
+
     async def test_a_waiting_call_adopts_its_own_late_put_and_renews_it_first(self) -> None:
         await self.connected()
         self.failure = "OUTCOME_UNKNOWN"

@@ -166,6 +166,14 @@ void test('a put that lands after the call has failed is taken back', async (con
   await until(() => node.siblings.length === 0);
 });
 
+void test('an earlier put that lands after the release is taken back', async (context) => {
+  const { node, names } = await upgraded(context);
+  node.plan = ['OUTCOME_UNKNOWN'];
+  await (await names.lease('key', HOUR)).release();
+  node.siblings = [{ value: node.lastPut!.value!, version: 9 }];
+  await until(() => node.siblings.length === 0);
+});
+
 void test('a failed release hides no error of its block, and is tried again', async (context) => {
   const { node, names } = await upgraded(context);
   const warned = context.mock.method(process, 'emitWarning', () => undefined);

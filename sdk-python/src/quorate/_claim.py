@@ -47,7 +47,7 @@ class Claim:
         self.renewed_at = Moment.now()  #: When the last successful put left. No node can have started the lease's time before that.
         self._value = (secrets.token_hex(16) + (f" {holder}" if holder else "")).encode()
         self._context: bytes | None = None  # This is None unless the key had the value at the last answer.
-        self._doubt_since: Moment | None = None  # A put that may still create the value has left then.
+        self._doubt_since: Moment | None = None  # A put that may still create the value, even after a release, has left then.
         self._may_have_deleted = False
         self._turn = asyncio.Lock()
         self._retrying: asyncio.Task[None] | None = None
@@ -69,7 +69,6 @@ class Claim:
             raise self.new_target().error("WRONG_BUCKET_TYPE", "the bucket was replaced by one that is not linearizable; no lease is held")
         if self._is_half_over():
             await self._restart()
-        self._doubt_since = None
 
     def _is_half_over(self) -> bool:
         return self.renewed_at.age() > self.ttl / 2

@@ -54,7 +54,7 @@ export class Claim {
   private readonly value: Buffer;
   /** Is undefined unless the key had the value at the last answer. */
   private context: Uint8Array | undefined;
-  /** A put that may still create the value has left then. */
+  /** A put that may still create the value, even after a release, has left then. */
   private doubtSince: Moment | undefined;
   private mayHaveDeleted = false;
   private retrying = false;
@@ -93,7 +93,6 @@ export class Claim {
       throw new QuorateError('WRONG_BUCKET_TYPE', message, this.key);
     }
     if (this.isHalfOver()) await this.restart();
-    this.doubtSince = undefined;
   }
 
   /** Writes the value again. Returns false if the key no longer holds it, or if `isHeld` turns false first. */

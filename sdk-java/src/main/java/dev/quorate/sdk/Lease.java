@@ -37,6 +37,10 @@ public final class Lease implements AutoCloseable {
 
     private final LeaseKey key;
     private final long fence;
+
+    /** An unanswered put from the call that took the lease may still create its value, even after the release. */
+    private final boolean putInDoubt;
+
     private final List<Consumer<? super LeaseLostException>> callbacks = new ArrayList<>();
 
     /** When the last successful put left. No node can have started the lease's time before that. */
@@ -50,14 +54,15 @@ public final class Lease implements AutoCloseable {
 
     private volatile boolean freed;
 
-    private Lease(LeaseKey key, long fence, LeaseMoment sentAt) {
+    private Lease(LeaseKey key, long fence, LeaseMoment sentAt, boolean putInDoubt) {
         this.key = key;
         this.fence = fence;
         this.renewedAt = sentAt;
+        this.putInDoubt = putInDoubt;
     }
 
-    static Lease begin(LeaseKey key, long fence, LeaseMoment sentAt) {
-        Lease lease = new Lease(key, fence, sentAt);
+    static Lease begin(LeaseKey key, long fence, LeaseMoment sentAt, boolean putInDoubt) {
+        Lease lease = new Lease(key, fence, sentAt, putInDoubt);
         lease.scheduleRenewal(0);
         lease.watchTheTime();
         return lease;
@@ -222,7 +227,7 @@ public final class Lease implements AutoCloseable {
     private synchronized LeaseWithdrawal end() {
         callbacks.clear();
         if (withdrawal == null) {
-            withdrawal = new LeaseWithdrawal(key, false);
+            withdrawal = new LeaseWithdrawal(key, putInDoubt);
         }
         return withdrawal;
     }

@@ -91,7 +91,7 @@ final class LeaseAcquisition {
                     Map.of(),
                     null);
         }
-        return Lease.begin(key, written.version(), sentAt);
+        return Lease.begin(key, written.version(), sentAt, putInDoubt);
     }
 
     private CompletableFuture<Versioned<byte[]>> put(Context expected) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,12 @@ class LeaseEndTest {
         cluster.close();
     }
 
+    private void applyTheFirstPut() {
+        var late = node.operations.iterator().next().getPut();
+        node.store.write(
+                new FakeStore.ObjectKey("default", late.getKey()), late.getValue(), ByteString.EMPTY, false, "late");
+    }
+
     private void awaitFreeKey() {
         await().until(() -> node.store.values("k").isEmpty());
     }
@@ -91,9 +98,21 @@ class LeaseEndTest {
                 request -> request.ifAbsent() ? FakeNode.refuse(Code.UNKNOWN, "OUTCOME_UNKNOWN") : new Reaction.Serve();
         assertThatThrownBy(() -> locks.lease("k", HOUR)).hasMessageContaining("may have been applied");
 
-        var late = node.operations.iterator().next().getPut();
-        node.store.write(
-                new FakeStore.ObjectKey("default", late.getKey()), late.getValue(), ByteString.EMPTY, false, "late");
+        applyTheFirstPut();
+
+        awaitFreeKey();
+    }
+
+    @Test
+    void anEarlierPutThatLandsAfterTheReleaseIsTakenBack() {
+        AtomicBoolean hasRead = new AtomicBoolean();
+        node.reaction = request -> {
+            hasRead.compareAndSet(false, request.kind().equals("get"));
+            return hasRead.get() ? new Reaction.Serve() : FakeNode.refuse(Code.UNKNOWN, "OUTCOME_UNKNOWN");
+        };
+        locks.lease("k", HOUR).release();
+
+        applyTheFirstPut();
 
         awaitFreeKey();
     }
