@@ -30,7 +30,7 @@ enum Sdk {
     private static final String COPY = """
             cp '%s'/*.exe $PROTOC; chmod +x $PROTOC; mkdir -p $QUORATE
             tar -C "$REPOSITORY" --exclude=node_modules --exclude=dist --exclude=venv --exclude=bin --exclude=build \
-                -c %s proto/src/main docs/hash-vectors.csv .gitignore LICENSE \
+                -c %s proto/src/main docs/errors.md docs/hash-vectors.csv .gitignore LICENSE \
                 integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv | tar -C $QUORATE -x
             """;
 
