@@ -2,6 +2,7 @@ package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Topology;
@@ -38,6 +39,7 @@ final class BucketAdviceTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             LATEST       | get k          | NOT_ENOUGH_REPLICAS_ALIVE | status'; or require fewer replicas with -c one
             LINEARIZABLE | get k          | NOT_ENOUGH_REPLICAS_ALIVE | status'; a linearizable bucket needs a majority of the key's owners
+            SIBLINGS     | key resolve k --pick 1 | NOT_ENOUGH_REPLICAS_ALIVE | with 'kvctl cluster status'
             SIBLINGS     | put k v        | QUORUM_NOT_MET            | read the key before you write again; or require fewer replicas with --w
             LINEARIZABLE | del k          | QUORUM_NOT_MET            | write again; a linearizable bucket needs a majority of the key's owners
             COUNTER      | incr k         | QUORUM_NOT_MET            | only if it may count twice; or require fewer replicas with --w
@@ -52,6 +54,19 @@ final class BucketAdviceTest {
         assertThat(kvctl(command).err())
                 .startsWith("kvctl: " + node.endpoint() + ": " + facts + " [" + reason + "]\nnext: ")
                 .endsWith(ending + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            Nothing was read: wait for the nodes, or use a smaller R.                                                   | Nothing was read.
+            Nothing was written: wait for the nodes, since a linearizable bucket needs a majority of the key's owners. | Nothing was written.
+            The read can be repeated: try again, or allow more time.                                                    | The read can be repeated.
+            A write may have been applied: repeat the increment only if it may count twice, or with the same request_id. | A write may have been applied.
+            A write may have been applied: repeat the change, which is safe in a set.                                   | A write may have been applied.
+            Nothing was done: try again after the delay in RetryInfo.                                                   | Nothing was done: try again after the delay in RetryInfo.
+            """)
+    void adviceInTermsOfTheApiGivesWayToThatOfTheCommand(String ofNode, String shown) {
+        assertThat(Advice.withoutThatOfNodes(ofNode)).isEqualTo(shown);
     }
 
     @Test

@@ -16,9 +16,10 @@ public final class Advice {
     private static final String UNLESS = ", unless the bucket is linearizable";
     private static final Pattern QUORUM = Pattern.compile(FEWER + "(-c one|--[rw])(?:" + UNLESS + ")?");
 
-    /** How nodes end their messages, for any caller and any bucket. */
+    /** How nodes end their messages, in terms of the API. */
     private static final Pattern OF_NODES = Pattern.compile(": (?:" + READ_FIRST
-            + "|wait for the nodes, or use a smaller R or W unless the bucket is linearizable"
+            + "|wait for the nodes, (?:or|since)[^.]*|repeat the (?:increment only|change, which)[^.]*"
+            + "|(?<=can be repeated: )try again[^.]*"
             + "|read the key, or repeat the write with the same request_id and a higher attempt)(?=\\.)");
 
     private Advice() {}

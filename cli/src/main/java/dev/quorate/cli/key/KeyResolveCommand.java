@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -101,6 +102,12 @@ public final class KeyResolveCommand extends WriteCommand {
                     .build();
             return printResolved(key, write(cluster, resolved), found.getPartial());
         }
+    }
+
+    /** The options for a smaller quorum apply to the write alone, so they do not help where the read has too few replicas. */
+    @Override
+    protected String fitted(String nextStep) {
+        return Advice.forOptions(super.fitted(nextStep), "--w"::equals);
     }
 
     private void requireSiblings(BucketType type) {

@@ -39,8 +39,11 @@ public final class StatusMapping {
     private StatusMapping() {}
 
     public static Status of(Failure failure) {
-        Form form = form(failure);
-        return status(form, failure.kind().name(), failure.details());
+        return of(failure, CallAdvice.GENERAL);
+    }
+
+    public static Status of(Failure failure, CallAdvice advice) {
+        return status(form(failure, advice), failure.kind().name(), failure.details());
     }
 
     public static StatusRuntimeException exception(Failure failure) {
@@ -398,7 +401,7 @@ public final class StatusMapping {
         return StatusProto.toStatusRuntimeException(status);
     }
 
-    private static Form form(Failure failure) {
+    private static Form form(Failure failure, CallAdvice advice) {
         Details d = new Details(failure.details());
         return switch (failure.kind()) {
             case QUORUM_NOT_MET ->
@@ -408,14 +411,14 @@ public final class StatusMapping {
                                 + d.or("acknowledged", "fewer") + d.in(" (", "nodes", ")")
                                 + d.in(" of ", "replicas", "")
                                 + d.in("; asked ", "node", "") + d.in(": ", "cause", "")
-                                + ". A write is not rolled back and may still be applied: read the key before you write again.");
+                                + ". " + advice.afterTooFewAnswers());
             case NOT_ENOUGH_REPLICAS_ALIVE ->
                 unavailable(
                         500,
                         "Not enough replicas alive: needed " + d.or("required", "more") + ", reachable "
                                 + d.or("alive", "fewer") + d.in(" of ", "replicas", "")
                                 + d.in(" (unreachable: ", "unreachable", ")") + d.in("; ", "cause", "")
-                                + ". Nothing was written: wait for the nodes, or use a smaller R or W unless the bucket is linearizable.");
+                                + ". " + advice.withTooFewAlive());
             case NODE_DRAINING ->
                 unavailable(
                         1,
@@ -502,7 +505,7 @@ public final class StatusMapping {
                 new Form(
                         Code.UNKNOWN,
                         "The write may have been applied" + d.in(": ", "cause", "")
-                                + ". It was not applied a second time: read the key before you write again.");
+                                + ". It was not applied a second time: " + advice.afterUnknownOutcome() + ".");
             case NOT_BUILT -> needsLevel(d.or("feature", "The request"), d);
             case QUORUM_INVALID ->
                 invalid("options", "The requested quorum is not valid: " + d.or("cause", d.all()) + ".");
@@ -526,9 +529,8 @@ public final class StatusMapping {
             case DEADLINE ->
                 new Form(
                         Code.DEADLINE_EXCEEDED,
-                        "The deadline passed" + d.in(" while waiting for ", "node", "") + d.in(": ", "cause", "")
-                                + ". A write may have been applied: read the key, or repeat the write with the same"
-                                + " request_id and a higher attempt.");
+                        "The deadline passed" + d.in(" while waiting for ", "node", "") + d.in(": ", "cause", "") + ". "
+                                + advice.afterDeadline());
         };
     }
 

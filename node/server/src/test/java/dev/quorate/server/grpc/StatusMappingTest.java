@@ -10,6 +10,7 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
 import dev.quorate.proto.kv.v1.ErrorReason;
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StatusMappingTest {
@@ -155,6 +157,24 @@ class StatusMappingTest {
                 .isEqualTo(
                         "Not enough replicas alive: needed 2, reachable 1 of n1,n2,n3 (unreachable: n2: refused)."
                                 + " Nothing was written: wait for the nodes, or use a smaller R or W unless the bucket is linearizable.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            NOT_ENOUGH_REPLICAS_ALIVE | READ       | LATEST       | Nothing was read: wait for the nodes, or use a smaller R.
+            NOT_ENOUGH_REPLICAS_ALIVE | REPLACE    | SIBLINGS     | Nothing was written: wait for the nodes, or use a smaller W.
+            NOT_ENOUGH_REPLICAS_ALIVE | REPLACE    | LINEARIZABLE | since a linearizable bucket needs a majority of the key's owners.
+            QUORUM_NOT_MET            | READ       | LINEARIZABLE | The read can be repeated: try again.
+            QUORUM_NOT_MET            | READ       | SET          | The read can be repeated: try again, or use a smaller R.
+            QUORUM_NOT_MET            | CHANGE_SET | SET          | may still be applied: repeat the change, which is safe in a set.
+            OUTCOME_UNKNOWN           | INCREMENT  | COUNTER      | repeat the increment only if it may count twice.
+            DEADLINE                  | READ       | LATEST       | The read can be repeated: try again, or allow more time.
+            DEADLINE                  | INCREMENT  | LINEARIZABLE | count twice, or with the same request_id and a higher attempt.
+            """)
+    void theAdviceFitsTheCallAndTheBucket(Failure.Kind kind, CallAdvice.Effect effect, BucketType type, String ending) {
+        assertThat(StatusMapping.of(Failure.of(kind), new CallAdvice(effect, type))
+                        .getMessage())
+                .endsWith(ending);
     }
 
     @Test

@@ -15,9 +15,11 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.server.access.Denial;
+import dev.quorate.server.grpc.CallAdvice;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
@@ -57,6 +59,15 @@ public final class ClientOperations {
 
         boolean writes() {
             return this != GET && !isPage();
+        }
+
+        CallAdvice.Effect effect() {
+            return switch (this) {
+                case GET, SCAN, CHANGES -> CallAdvice.Effect.READ;
+                case PUT, DELETE -> CallAdvice.Effect.REPLACE;
+                case INCREMENT -> CallAdvice.Effect.INCREMENT;
+                case UPDATE_SET -> CallAdvice.Effect.CHANGE_SET;
+            };
         }
 
         boolean isPage() {
@@ -166,7 +177,7 @@ public final class ClientOperations {
                         && run(
                                 call,
                                 OperationKind.SCAN,
-                                "",
+                                scan.bucket() == null ? "" : scan.bucket(),
                                 null,
                                 () -> router.scan(scan, timeout),
                                 timeout,
@@ -187,7 +198,7 @@ public final class ClientOperations {
                         && run(
                                 call,
                                 OperationKind.CHANGES,
-                                "",
+                                changes.bucket(),
                                 null,
                                 () -> router.changes(changes, timeout),
                                 timeout,
@@ -245,11 +256,15 @@ public final class ClientOperations {
     }
 
     private boolean refuse(Failure failure, Recipient<?> recipient) {
+        return refuse(failure, StatusMapping.of(failure), recipient);
+    }
+
+    private boolean refuse(Failure failure, Status status, Recipient<?> recipient) {
         if (failure.kind() == Failure.Kind.OVERLOADED) {
             overloaded.increment();
         }
         failures.increment();
-        recipient.failed(StatusMapping.of(failure));
+        recipient.failed(status);
         return false;
     }
 
@@ -309,7 +324,7 @@ public final class ClientOperations {
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
                     slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
                 }
-                tell(call, kind, result, thrown, recipient);
+                tell(call, kind, bucket, result, thrown, recipient);
             } catch (RuntimeException defect) {
                 // The stage would hide it, and the client would wait for its deadline.
                 recipient.failed(context.defects().report(kind.logName, defect));
@@ -321,6 +336,7 @@ public final class ClientOperations {
     private <A> void tell(
             CallContext call,
             OperationKind kind,
+            String bucketName,
             @Nullable Result<A> result,
             @Nullable Throwable thrown,
             Recipient<A> recipient) {
@@ -331,10 +347,11 @@ public final class ClientOperations {
                 case QUORUM_NOT_MET, NOT_ENOUGH_REPLICAS_ALIVE, DEADLINE -> unavailable.increment();
                 default -> {}
             }
-            refuse(
-                    Permissions.shownTo(
-                            call.credential().user(), failed.failure().without(Failure.REPLICA_TIMES)),
-                    recipient);
+            Failure shown = Permissions.shownTo(
+                    call.credential().user(), failed.failure().without(Failure.REPLICA_TIMES));
+            Bucket bucket = shard.replica().keyspace().bucket(bucketName);
+            CallAdvice advice = new CallAdvice(kind.effect(), bucket == null ? null : bucket.type());
+            refuse(shown, StatusMapping.of(shown, advice), recipient);
         } else {
             failures.increment();
             recipient.failed(context.defects()
