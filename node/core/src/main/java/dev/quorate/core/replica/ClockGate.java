@@ -25,7 +25,7 @@ public final class ClockGate {
     ClockGate(NodeContext node, Keyspace keyspace) {
         this.node = node;
         this.keyspace = keyspace;
-        this.refused = node.metrics().counter("clock_refusals_total", "Operations refused: the time is not known yet");
+        this.refused = node.metrics().counter("clock_refusals_total", "Operations refused: the time is not confirmed");
     }
 
     /** Whether this node must neither store nor serve the key, even as a replica. */

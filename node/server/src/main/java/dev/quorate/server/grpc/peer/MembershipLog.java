@@ -11,6 +11,7 @@ import dev.quorate.server.grpc.monitoring.ClockMessages;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Logs what this node finds out about the state of the others, and about its clock. Changes are rare: it probes a member every two seconds at most. */
 public final class MembershipLog implements MembershipListener {
@@ -37,10 +38,12 @@ public final class MembershipLog implements MembershipListener {
     public void clockJudged(ClockStatus before, ClockStatus now) {
         NodeClock clock = ClockMessages.of(now);
         if (!clock.getProblem().isEmpty()) {
-            LOG.warn(
-                    "this node has a problem with the time: {}. Next: {}. See docs/clocks.md",
-                    clock.getProblem(),
-                    clock.getNext());
+            // Nodes that start together seldom do so within seconds.
+            LOG.atLevel(now.setAside() || now.isDisputed() ? Level.WARN : Level.INFO)
+                    .log(
+                            "this node has a problem with the time: {}. Next: {}. See docs/clocks.md",
+                            clock.getProblem(),
+                            clock.getNext());
         } else if (before.trust() != ClusterClock.Trust.UNKNOWN) {
             LOG.info("the clock of this node agrees with the cluster's time");
         }
