@@ -11,13 +11,14 @@ import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node of three has a wrong clock. Operators see it, and no value is lost. */
+/** One node of three has a wrong clock. Operators see it, and no value is lost. A node that has no peer to ask serves too. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class WrongClockIT {
@@ -58,7 +59,7 @@ final class WrongClockIT {
                 assertShown(cluster, wrong);
 
                 clock.shift(Duration.ZERO);
-                await().atMost(PATIENCE).until(() -> wrong.logText().contains("agrees with the cluster's time"));
+                await().atMost(PATIENCE).until(() -> Math.abs(wrong.metric("clock_offset_seconds")) < 1);
                 for (String key : KEYS) {
                     assertThat(carts.members(key)).containsExactly("book", "pen");
                     assertThat(payments.get(key).value()).isEqualTo("paid");
@@ -67,8 +68,21 @@ final class WrongClockIT {
             for (ClusterNode node : cluster.nodes()) {
                 assertThat(node.metric("clock_moves_total")).isZero();
                 assertThat(node.metric("clock_rewinds_total")).isZero();
+                node.kill();
             }
+            assertServesAlone(cluster, wrong);
         }
+    }
+
+    private static void assertServesAlone(Cluster cluster, ClusterNode node) throws Exception {
+        node.start();
+        cluster.awaitReady(List.of(node));
+
+        try (QuorateClient client = cluster.client()) {
+            client.bucket("carts", Codec.utf8()).updateSet("alone", List.of("book"), List.of(), EXPIRING.withW(1));
+        }
+        assertThat(node.metric("clock_unconfirmed")).isOne();
+        assertThat(node.metric("clock_refusals_total")).isZero();
     }
 
     private static void assertShown(Cluster cluster, ClusterNode wrong) {

@@ -6,6 +6,7 @@ import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.UserFollower;
 import dev.quorate.core.membership.MembershipConfig;
+import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.SafetyRules;
@@ -369,6 +370,9 @@ public final class NodeProcess implements AutoCloseable {
         await("ask its peers about its last run", core::checkForOldCopy);
         warmUp.run(servers.size(), monitoring::reasonToServe);
         await("start serving", core::serve);
+        // The voters may answer without a majority of the members. A node that reports ready refuses nothing for lack
+        // of the time.
+        awaitZero(index -> core.shards().get(index).replica().node().time().isKnown() ? 0 : 1, Timekeeper.PATIENCE);
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
         runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
