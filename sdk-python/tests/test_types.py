@@ -38,6 +38,13 @@ class TypesTest(NodeTestCase):
 
         self.node.before_answer = lose
 
+    async def test_the_value_of_a_set_advises_members_and_no_resolver(self) -> None:
+        await self.carts.add("key", "book")
+        self.node.siblings[b"key"] = [pb.Sibling(value=b"book"), pb.Sibling(value=b"pen")]
+        seen = await self.carts.read("key")
+        with self.assertRaisesRegex(quorate.QuorateError, "a set of 2 items, and not one value; use members"):
+            _ = seen.value
+
     async def test_an_increment_waits_for_the_upgrade(self) -> None:
         self.node.level = 5
         await self.assert_fails(self.views.increment("key"), "NOT_BUILT")

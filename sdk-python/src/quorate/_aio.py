@@ -13,7 +13,6 @@ from ._call import Target
 from ._claim import Claim, holder_in
 from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
 from ._creation import create
-from ._errors import QuorateError
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
 from ._many import K, for_each_key
@@ -103,7 +102,8 @@ class AsyncBucket(Generic[T]):
         """Returns all that a key holds, and the context with which a write replaces that."""
         target = self._read_target(key, options)
         seen = await self._sessions.current().run(get_call(target))
-        return Versioned(self._codec, key_text(target.key), seen.siblings, seen.context, seen.partial, to_report(seen.report))
+        report, is_set = to_report(seen.report), self._are_items(seen.siblings)
+        return Versioned(self._codec, key_text(target.key), seen.siblings, seen.context, seen.partial, report, is_set=is_set)
 
     async def put(self, key: Key, value: T, **options: Unpack[Options]) -> WriteResult:
         """Stores a value. Without a context, it replaces every write of the key that was acknowledged before."""
@@ -249,12 +249,10 @@ class AsyncBucket(Generic[T]):
         return await self._sessions.current().run(call, needs_exact_expiry=needs_exact_expiry)
 
     def _value(self, target: Target, siblings: Sequence[pb.Sibling]) -> T:
-        try:
-            return decode(self._codec, target.key, oldest_first(siblings))
-        except QuorateError as error:
-            if error.reason == "CONFLICT" and self._sessions.current().state.ring.types.get(self._name) is BucketType.SET:
-                raise target.error("CONFLICT", f"the key holds a set of {len(siblings)} items, and not one value; use members") from None
-            raise
+        return decode(self._codec, target.key, oldest_first(siblings), is_set=self._are_items(siblings))
+
+    def _are_items(self, siblings: Sequence[pb.Sibling]) -> bool:
+        return len(siblings) > 1 and self._sessions.current().state.ring.types.get(self._name) is BucketType.SET
 
     async def _update_set(self, target: Target, *, add: Sequence[T] = (), remove: Sequence[T] = ()) -> None:
         if isinstance(self._codec, Merged):

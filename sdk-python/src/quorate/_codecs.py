@@ -123,7 +123,7 @@ def encode(codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence
         raise _codec_failed(key, cause) from cause
 
 
-def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes]) -> T:
+def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *, is_set: bool = False) -> T:
     """Returns the value of a key that has one or more siblings, which are given oldest first."""
     try:
         if len(siblings) == 1:
@@ -134,6 +134,8 @@ def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes]) -
             return _resolve(codec.resolve, [codec.decode(sibling) for sibling in siblings])
     except Exception as cause:
         raise _codec_failed(key, cause) from cause
+    if is_set:
+        raise QuorateError("CONFLICT", f"the key holds a set of {len(siblings)} items, and not one value; use members", key_text(key))
     advice = "give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members"
     raise QuorateError("CONFLICT", f"the key has {len(siblings)} siblings; {advice}", key_text(key))
 

@@ -93,6 +93,8 @@ class Versioned(Generic[T]):
         context: bytes,
         partial: bool,
         report: Report | None = None,
+        *,
+        is_set: bool = False,
     ) -> None:
         self.key = key
         self.key_bytes = key_bytes(key)
@@ -101,6 +103,7 @@ class Versioned(Generic[T]):
         self.report = report
         self.version = siblings[0].version if siblings else 0
         self._codec = codec
+        self._is_set = is_set
         self._stored = oldest_first(siblings)
         self._expires_at = _to_datetime(latest_expiry(siblings))
 
@@ -126,7 +129,7 @@ class Versioned(Generic[T]):
     @property
     def value(self) -> T | None:
         """The only value, or what the codec makes of several. It is None if the key is absent."""
-        return decode(self._codec, self.key_bytes, self._stored) if self._stored else None
+        return decode(self._codec, self.key_bytes, self._stored, is_set=self._is_set) if self._stored else None
 
     @property
     def siblings(self) -> list[T]:
