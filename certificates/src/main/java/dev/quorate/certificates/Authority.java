@@ -7,18 +7,22 @@ import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code ca.pem} or {@code ca.crt}. All its certificates are trusted, and the first one with a key issues.
@@ -113,20 +117,25 @@ public final class Authority {
      * one that lasts longest counts. Empty if none accepts it.
      */
     public Optional<X509Certificate> anchorOf(List<X509Certificate> chain) {
+        return anchorOf(chain, Instant.now());
+    }
+
+    /** The same for a chain that must be valid at that time. */
+    public Optional<X509Certificate> anchorOf(List<X509Certificate> chain, Instant now) {
         return trusted.stream()
-                .filter(anchor -> accepts(anchor, chain))
+                .filter(anchor -> accepts(anchor, chain, now))
                 .map(this::firstToEndFrom)
                 .max(BY_END);
     }
 
     /** Whether an authority that has not expired accepts a client's chain. */
     public boolean vouchesFor(List<X509Certificate> chain, Instant now) {
-        return anchorOf(chain)
+        return anchorOf(chain, now)
                 .filter(anchor -> !Validity.of(anchor).hasEnded(now))
                 .isPresent();
     }
 
-    private static boolean accepts(X509Certificate anchor, List<X509Certificate> chain) {
+    private static boolean accepts(X509Certificate anchor, List<X509Certificate> chain, Instant now) {
         X500Principal name = anchor.getSubjectX500Principal();
         if (chain.stream()
                 .noneMatch(each ->
@@ -134,7 +143,7 @@ public final class Authority {
             return false;
         }
         try {
-            trustManager(List.of(anchor)).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            trustManager(List.of(anchor), now).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return true;
         } catch (CertificateException refused) {
             return false;
@@ -186,9 +195,14 @@ public final class Authority {
 
     /** @param hosts names and addresses; the first is also the common name */
     public Credential issueNode(List<String> hosts, Instant now) {
+        return issueNode(hosts, now, now);
+    }
+
+    /** For a node that knows only that the present lies between two times. */
+    public Credential issueNode(List<String> hosts, Instant earliest, Instant latest) {
         String name =
                 hosts.get(0).substring(0, Math.min(LONGEST_NAME, hosts.get(0).length()));
-        return issue(new Subject(Role.NODE, name, hosts), now, NODE_LIFE);
+        return issue(new Subject(Role.NODE, name, hosts), earliest, NODE_LIFE.plus(Duration.between(earliest, latest)));
     }
 
     /** @param name appears in the audit log */
@@ -233,10 +247,16 @@ public final class Authority {
 
     /** Accepts valid chains that lead to one of the certificates. The JDK ignores the dates of that one: see {@link #vouchesFor}. */
     public X509ExtendedTrustManager trustManager() {
-        return trustManager(trusted);
+        return trustManager(trusted, null);
     }
 
-    private static X509ExtendedTrustManager trustManager(List<X509Certificate> trusted) {
+    /** The same for chains that are valid at that time, whatever the machine's clock says. */
+    public X509ExtendedTrustManager trustManagerAt(Instant now) {
+        return trustManager(trusted, now);
+    }
+
+    /** @param now null for the time of each check */
+    private static X509ExtendedTrustManager trustManager(List<X509Certificate> trusted, @Nullable Instant now) {
         try {
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
@@ -244,7 +264,15 @@ public final class Authority {
                 store.setCertificateEntry("authority " + store.size(), certificate);
             }
             TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
-            managers.init(store);
+            if (now == null) {
+                managers.init(store);
+            } else {
+                PKIXBuilderParameters parameters = new PKIXBuilderParameters(store, null);
+                // As without parameters, where only this property turns it on.
+                parameters.setRevocationEnabled(Boolean.getBoolean("com.sun.net.ssl.checkRevocation"));
+                parameters.setDate(Date.from(now));
+                managers.init(new CertPathTrustManagerParameters(parameters));
+            }
             return (X509ExtendedTrustManager) managers.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException failed) {
             throw new IllegalStateException("this Java cannot verify certificates: " + failed.getMessage(), failed);

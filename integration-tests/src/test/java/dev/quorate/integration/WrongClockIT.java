@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class WrongClockIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Beyond the life of the values, and within the validity of the certificates. */
-    private static final Duration ERROR = Duration.ofMinutes(50);
+    /** Beyond the life of the values and of the certificates. */
+    private static final Duration ERROR = Duration.ofDays(365);
 
     private static final WriteOptions EXPIRING = WriteOptions.DEFAULT.withExpireAfter(Duration.ofMinutes(10));
 
@@ -57,6 +57,7 @@ final class WrongClockIT {
                     assertThat(payments.get(key).value()).isEqualTo("paid");
                 }
                 assertShown(cluster, wrong);
+                assertTakesNewConnections(cluster, wrong);
 
                 clock.shift(Duration.ZERO);
                 await().atMost(PATIENCE).until(() -> Math.abs(wrong.metric("clock_offset_seconds")) < 1);
@@ -74,6 +75,22 @@ final class WrongClockIT {
         }
     }
 
+    /** The certificates of the node, of its peer and of the admin are all out of date by its own clock. */
+    private static void assertTakesNewConnections(Cluster cluster, ClusterNode wrong) throws Exception {
+        await().atMost(PATIENCE).until(() -> wrong.logText().contains("new connections use the certificate"));
+        ClusterNode peer = cluster.node(3);
+        peer.kill();
+        peer.start();
+        cluster.awaitReady(List.of(peer));
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.operator()
+                                .kvctl(wrong.clientAddress(), "put", "all", "three", "--w", "3", "--mode", "strict")
+                                .exitCode())
+                        .isZero());
+        assertThat(wrong.metric("tls_connections_refused_total")).isZero();
+    }
+
     private static void assertServesAlone(Cluster cluster, ClusterNode node) throws Exception {
         node.start();
         cluster.awaitReady(List.of(node));
@@ -88,9 +105,9 @@ final class WrongClockIT {
     private static void assertShown(Cluster cluster, ClusterNode wrong) {
         await().atMost(PATIENCE).untilAsserted(() -> {
             assertThat(wrong.metric("clock_offset_seconds")).isCloseTo((double) ERROR.toSeconds(), within(1.0));
-            assertThat(wrong.logText()).contains("its clock is 50 min ahead");
+            assertThat(wrong.logText()).contains("its clock is 365 days ahead");
             assertThat(cluster.kvctl("cluster", "status").out())
-                    .contains("n2: its clock is 50 min ahead, so it serves by the cluster's time");
+                    .contains("n2: its clock is 365 days ahead, so it serves by the cluster's time");
         });
         assertThat(cluster.node(1).metric("clock_offset_seconds")).isCloseTo(0, within(1.0));
     }

@@ -230,6 +230,8 @@ public final class NodeProcess implements AutoCloseable {
             }
             runOnLoop(() -> access.nodeIs(self, core.whole().topology()));
             runOnLoop(network::followOwnRing);
+            runOnLoop(() ->
+                    security.followTime(core.shards().get(0).replica().node().clock()));
             runOnLoop(() -> core.whole().ring().once(Feature.RUNS, storage::allowRuns));
             runOnLoop(monitoring::start);
             boolean mayHoldRecords = onLoop(core.whole().topology()::mayHoldRecords);

@@ -56,12 +56,16 @@ final class CertificateFiles {
                 : given(authority, tls.given().get(), contents, now);
     }
 
-    /** The same one, unless the node has issued it and two thirds of its life are over, or the clock was set back to before its start. */
-    NodeCertificate renewed(NodeCertificate current, Instant now) {
+    /**
+     * The same one, unless the node has issued it and two thirds of its life are over, or the clock was set back to before its start or far before its end.
+     * The present is known to lie between the two times, and the result is valid at both.
+     */
+    NodeCertificate renewed(NodeCertificate current, Instant earliest, Instant latest) {
         Credential own = current.credential();
-        boolean due = now.isAfter(own.end().minus(RENEWAL))
-                || now.isBefore(own.certificate().getNotBefore().toInstant());
-        return current.isSelfIssued() && due ? issue(current.authority(), now) : current;
+        boolean due = latest.isAfter(own.end().minus(RENEWAL))
+                || earliest.isBefore(own.certificate().getNotBefore().toInstant())
+                || own.end().isAfter(latest.plus(Authority.NODE_LIFE).plus(RENEWAL));
+        return current.isSelfIssued() && due ? issue(current.authority(), earliest, latest) : current;
     }
 
     private List<Bytes> contents() throws PemException {
@@ -81,14 +85,14 @@ final class CertificateFiles {
         }
         authority.requireUnexpired(tls.ca().toString(), now);
         requireValid(tls.ca(), authority.issuer(), now);
-        return issue(authority, now);
+        return issue(authority, now, now);
     }
 
-    private NodeCertificate issue(Authority authority, Instant now) {
+    private NodeCertificate issue(Authority authority, Instant earliest, Instant latest) {
         return new NodeCertificate(
                 authority,
                 authority.firstToEndFrom(authority.issuer()),
-                authority.issueNode(OwnHosts.of(node), now),
+                authority.issueNode(OwnHosts.of(node), earliest, latest),
                 List.of());
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.server.tls;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -24,21 +25,23 @@ final class ConnectionExpiry {
     private final Channel channel;
     private final AcceptedConnection connection;
     private final Instant end;
+    private final InstantSource time;
     private Instant due;
     private @Nullable Future<?> timer;
 
-    private ConnectionExpiry(Channel channel, AcceptedConnection connection, Instant end) {
+    private ConnectionExpiry(Channel channel, AcceptedConnection connection, Instant end, InstantSource time) {
         this.channel = channel;
         this.connection = connection;
         this.end = end;
+        this.time = time;
         long noticeMillis = Math.min(millisUntil(end) / 5, LONGEST_NOTICE.toMillis());
         this.due = noticeMillis < SHORTEST_NOTICE.toMillis()
                 ? end
                 : end.minusMillis(ThreadLocalRandom.current().nextLong(noticeMillis / 2, noticeMillis));
     }
 
-    static void watch(Channel channel, AcceptedConnection connection, Instant end) {
-        ConnectionExpiry expiry = new ConnectionExpiry(channel, connection, end);
+    static void watch(Channel channel, AcceptedConnection connection, Instant end, InstantSource time) {
+        ConnectionExpiry expiry = new ConnectionExpiry(channel, connection, end, time);
         expiry.schedule();
         var unused = channel.closeFuture().addListener(closed -> expiry.cancel());
     }
@@ -67,7 +70,7 @@ final class ConnectionExpiry {
         }
     }
 
-    private static long millisUntil(Instant time) {
-        return time.toEpochMilli() - Instant.now().toEpochMilli();
+    private long millisUntil(Instant moment) {
+        return moment.toEpochMilli() - time.millis();
     }
 }

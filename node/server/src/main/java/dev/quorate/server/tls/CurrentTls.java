@@ -18,15 +18,15 @@ final class CurrentTls {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final CertificateFiles files;
-    private final InstantSource time;
+    private final CertificateTime time;
     private final Thread watcher = Daemons.thread("tls-reload", this::watch);
     private volatile TlsContexts contexts;
     private volatile String problem = "";
 
-    CurrentTls(NodeSettings settings, InstantSource time) throws IOException {
+    CurrentTls(NodeSettings settings, InstantSource machine) throws IOException {
         this.files = new CertificateFiles(settings);
-        this.time = time;
-        this.contexts = new TlsContexts(files.load(time.instant()), List.of());
+        this.time = new CertificateTime(machine);
+        this.contexts = new TlsContexts(files.load(time.instant()), List.of(), time);
     }
 
     void start() {
@@ -38,16 +38,20 @@ final class CurrentTls {
         watcher.interrupt();
     }
 
+    CertificateTime time() {
+        return time;
+    }
+
     TlsContexts contexts() {
         return contexts;
     }
 
     synchronized void trust(List<ClusterLink> links) {
-        contexts = new TlsContexts(contexts.own, links);
+        contexts = new TlsContexts(contexts.own, links, time);
     }
 
     private synchronized void present(NodeCertificate certificate) {
-        contexts = new TlsContexts(certificate, contexts.links);
+        contexts = new TlsContexts(certificate, contexts.links, time);
         LOG.info(
                 "new connections use the certificate {}, valid until {}",
                 certificate.credential(),
@@ -84,7 +88,7 @@ final class CurrentTls {
     void look() {
         Instant now = time.instant();
         try {
-            NodeCertificate renewed = files.renewed(contexts.own, now);
+            NodeCertificate renewed = files.renewed(contexts.own, time.earlier(), time.later());
             if (!renewed.equals(contexts.own)) {
                 present(renewed);
             }

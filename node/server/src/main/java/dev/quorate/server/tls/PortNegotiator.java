@@ -24,7 +24,6 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -138,11 +137,12 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             if (chain.isEmpty()) {
                 return;
             }
-            Instant now = Instant.now();
             try {
-                Validity validity = contexts.validityOf(chain, port, now);
-                security.connections().identified(connection, contexts.callerOf(chain, port, now), validity, now);
-                ConnectionExpiry.watch(channel, connection, validity.end());
+                tls.time().checkAtEither(now -> {
+                    Validity validity = contexts.validityOf(chain, port, now);
+                    security.connections().identified(connection, contexts.callerOf(chain, port, now), validity, now);
+                    ConnectionExpiry.watch(channel, connection, validity.end(), tls.time()::earlier);
+                });
             } catch (CertificateException invalid) {
                 security.refused(connection, "the certificate " + invalid.getMessage());
                 connection.close();

@@ -35,6 +35,7 @@ final class TlsContexts {
     final NodeCertificate own;
     final List<ClusterLink> links;
 
+    private final CertificateTime time;
     private final KeyManagerFactory keys;
     private final Trust members;
     private final Authority withLinks;
@@ -45,11 +46,13 @@ final class TlsContexts {
     private final SslContext forPeers;
     private final SslContext toMembers;
 
-    TlsContexts(NodeCertificate own, List<ClusterLink> links) {
+    TlsContexts(NodeCertificate own, List<ClusterLink> links, CertificateTime time) {
+        this.time = time;
         this.own = own;
         this.links = links;
         this.keys = own.credential().keyManagers();
-        this.members = new Trust(own.ofMembers(), chain -> own.kindOf(Subject.of(chain.get(0))) == Caller.Kind.NODE);
+        this.members = new Trust(
+                own.ofMembers(), time, (chain, now) -> own.kindOf(Subject.of(chain.get(0))) == Caller.Kind.NODE);
         this.toMembers = client(members, true);
         this.forClients = server(own.authority());
         Authority all = own.authority();
@@ -76,13 +79,13 @@ final class TlsContexts {
     }
 
     /** Beside a cluster's own authority, an appended one cannot name the role of a node. */
-    private static Trust nodesOf(ClusterLink link, Authority theirs) {
+    private Trust nodesOf(ClusterLink link, Authority theirs) {
         Authority namesRoles = theirs.ofClusters().orElse(theirs);
-        return new Trust(theirs, chain -> {
+        return new Trust(theirs, time, (chain, now) -> {
             Subject subject = Subject.of(chain.get(0));
             return isNodeOf(
                     link,
-                    namesRoles.vouchesFor(chain, Instant.now())
+                    namesRoles.vouchesFor(chain, now)
                             ? subject
                             : new Subject(Role.CLIENT, subject.name(), subject.hosts()));
         });
@@ -121,7 +124,7 @@ final class TlsContexts {
      */
     Validity validityOf(List<X509Certificate> chain, Port port, Instant now) throws CertificateException {
         X509Certificate anchor = (port == Port.PEER ? withLinks : own.authority())
-                .anchorOf(chain)
+                .anchorOf(chain, now)
                 .orElseThrow(
                         () -> new CertificateException(chain.get(0).getSubjectX500Principal() + " is no longer valid"));
         for (X509Certificate needed : List.of(chain.get(0), anchor)) {
@@ -166,7 +169,7 @@ final class TlsContexts {
 
     private SslContext server(Authority trusted) {
         return build(GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
-                .trustManager(trusted.trustManager())
+                .trustManager(new CallerTrust(trusted, time))
                 .clientAuth(ClientAuth.OPTIONAL));
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.server.tls;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.Security;
+import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.config.NodeSettings;
@@ -37,11 +38,12 @@ import org.slf4j.LoggerFactory;
  *   <li>once its ring requires TLS: never.
  * </ul>
  *
- * Only the first loop calls {@link #follow}; the rest is for any thread.
+ * Only the first loop calls {@link #follow} and {@link #followTime}; the rest is for any thread.
  */
 public final class TransportSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransportSecurity.class);
     private static final Duration REMINDER = Duration.ofHours(1);
+    private static final Duration TIME_INTERVAL = Duration.ofSeconds(1);
     private static final int MOST_CLIENT_WARNINGS = 20;
 
     /** Plaintext connections end this long after they were ruled out, so that answers under way arrive. */
@@ -76,7 +78,9 @@ public final class TransportSecurity implements AutoCloseable {
         metrics.gauge(
                 "tls_client_certificates_expiring",
                 "Users whose client certificate expires soon",
-                () -> connections.endingCertificates(Instant.now()).size());
+                () -> tls == null
+                        ? 0
+                        : connections.endingCertificates(tls.time().instant()).size());
     }
 
     /** @throws IOException if the files of {@code tls} cannot be used */
@@ -136,6 +140,14 @@ public final class TransportSecurity implements AutoCloseable {
             links = ring.links();
             tls.trust(links);
             connections.close(each -> each.caller.kind() == Caller.Kind.LINKED);
+        }
+    }
+
+    /** Lets certificates be judged by the cluster's time too, so that a wrong clock does not cut this node off. Call once, on the first loop. */
+    public void followTime(Clock cluster) {
+        if (tls != null) {
+            tls.time().clusterHas(Instant.ofEpochMilli(cluster.wallMillis()));
+            loop.after(TIME_INTERVAL, () -> followTime(cluster));
         }
     }
 
@@ -216,7 +228,7 @@ public final class TransportSecurity implements AutoCloseable {
         if (tls == null) {
             return List.of();
         }
-        Instant now = Instant.now();
+        Instant now = tls.time().instant();
         Stream<String> ofClients = connections.endingCertificates(now).entrySet().stream()
                 .sorted(Comparator.comparing(user -> user.getValue().end()))
                 .limit(MOST_CLIENT_WARNINGS)

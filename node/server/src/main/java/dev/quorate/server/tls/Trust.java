@@ -7,7 +7,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -20,12 +20,12 @@ final class Trust extends X509ExtendedTrustManager {
     static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
     private final Authority authority;
-    private final X509ExtendedTrustManager chains;
-    private final Predicate<List<X509Certificate>> isNode;
+    private final CertificateTime time;
+    private final BiPredicate<List<X509Certificate>, Instant> isNode;
 
-    Trust(Authority authority, Predicate<List<X509Certificate>> isNode) {
+    Trust(Authority authority, CertificateTime time, BiPredicate<List<X509Certificate>, Instant> isNode) {
         this.authority = authority;
-        this.chains = authority.trustManager();
+        this.time = time;
         this.isNode = isNode;
     }
 
@@ -40,12 +40,16 @@ final class Trust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        chains.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
-        if (!authority.vouchesFor(List.of(chain), Instant.now())) {
+        time.checkAtEither(now -> checkNode(chain, now));
+    }
+
+    private void checkNode(X509Certificate[] chain, Instant now) throws CertificateException {
+        authority.trustManagerAt(now).checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+        if (!authority.vouchesFor(List.of(chain), now)) {
             throw new CertificateException("its authority has expired, or it does not allow clientAuth");
         }
         Subject subject = Subject.of(chain[0]);
-        if (!isNode.test(List.of(chain))) {
+        if (!isNode.test(List.of(chain), now)) {
             throw new CertificateException(
                     chain[0].getSubjectX500Principal() + " for " + subject.hosts() + " is no node of that cluster");
         }
@@ -78,6 +82,6 @@ final class Trust extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return chains.getAcceptedIssuers();
+        return authority.trusted().toArray(X509Certificate[]::new);
     }
 }

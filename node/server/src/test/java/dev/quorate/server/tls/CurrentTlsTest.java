@@ -26,6 +26,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of {@code tls}: what stops a start, and what happens when they or the time change. */
 class CurrentTlsTest {
@@ -59,6 +61,32 @@ class CurrentTlsTest {
 
         assertThat(presented(tls).end()).isAfter(now.plus(Duration.ofDays(29)));
         assertThat(tls.warnings()).singleElement().asString().contains("ca.pem is no PEM file");
+    }
+
+    /** Either the machine's clock has jumped, or the cluster's time has stood still during a suspend. */
+    @ParameterizedTest
+    @ValueSource(ints = {365, -365})
+    void whileTheClockIsSetAsideCertificatesCountThatAreValidAtEitherTime(int daysAhead) throws Exception {
+        CurrentTls tls = open(OWN);
+        Instant ofCluster = now;
+        tls.time().clusterHas(ofCluster);
+        pass(tls, Duration.ofDays(daysAhead));
+
+        for (Instant either : List.of(ofCluster, now)) {
+            assertThat(authority.vouchesFor(presented(tls).chain(), either)).isTrue();
+            assertThat(kindAtPeerPort(tls, either)).isEqualTo(Caller.Kind.NODE);
+        }
+        assertThat(kindAtPeerPort(tls, ofCluster.minus(Duration.ofDays(31)))).isEqualTo(Caller.Kind.NONE);
+        assertThat(tls.warnings()).isEmpty();
+
+        pass(tls, Duration.ofDays(-daysAhead));
+        assertThat(presented(tls).end()).isBefore(ofCluster.plus(Duration.ofDays(31)));
+    }
+
+    private Caller.Kind kindAtPeerPort(CurrentTls tls, Instant issued) {
+        return tls.contexts()
+                .callerOf(authority.issueNode(List.of("127.0.0.3"), issued).chain(), Port.PEER, now)
+                .kind();
     }
 
     @Test
