@@ -12,6 +12,7 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.ObjectDigest;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -23,6 +24,7 @@ import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.StoredRecord.Hint;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.world.AgreedRing;
+import dev.quorate.simulation.world.NodeSettings;
 import dev.quorate.simulation.world.SimDisk;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
@@ -256,7 +258,7 @@ final class Witness {
             if (copyToo && successor != null) {
                 history.handedOver(key, nameOf(process.name()), nameOf(successor), world.now());
             }
-        } else if (isReroutedFrom(process, before.key(), owner, member, after)) {
+        } else if (isReroutedFrom(process, before, owner, member, after)) {
             situations.happened(Situation.HINT_REROUTED);
         } else if (member && process.storage().wasReadDamaged(at)) {
             // The record of another owner has replaced a damaged one, including its hints.
@@ -299,16 +301,22 @@ final class Witness {
     }
 
     /**
-     * Whether the owner lost the slot, or is unreachable for a leaving node, so that its hints now belong to this node,
-     * or to the present owners (rules.md A8).
+     * Whether the owner lost the slot, is unreachable for a leaving node, or has been so for longer than hints are kept by the cluster's time. Its hints then
+     * belong to this node, or to the present owners (rules.md A8).
      */
     private boolean isReroutedFrom(
-            SimProcess process, Key key, NodeId owner, boolean member, @Nullable StoredRecord after) {
-        List<NodeId> row = ring.owners(process.ring(ring.latest()), key);
+            SimProcess process, StoredRecord before, NodeId owner, boolean member, @Nullable StoredRecord after) {
+        List<NodeId> row = ring.owners(process.ring(ring.latest()), before.key());
         boolean forOthers = after != null && after.hints().stream().anyMatch(hint -> row.contains(hint.owner()));
         NodeEntry self = process.ring(ring.latest()).node(process.name());
         boolean leaves = self != null && self.status() == NodeStatus.DRAINING;
-        return (!row.contains(owner) || leaves) && after != null && (member || forOthers);
+        long oldest =
+                HybridClock.ofMillis(process.shard().replica().node().clock().wallMillis()
+                        - NodeSettings.HINT_WINDOW.toMillis()
+                        + HybridClock.MAX_AHEAD_MILLIS);
+        boolean outdated =
+                before.hints().stream().anyMatch(hint -> hint.owner().equals(owner) && hint.sinceHybridTime() < oldest);
+        return (!row.contains(owner) || leaves || outdated) && after != null && (member || forOthers);
     }
 
     /**

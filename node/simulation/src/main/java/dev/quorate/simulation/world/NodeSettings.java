@@ -29,8 +29,11 @@ public final class NodeSettings {
     private static final double SMALL_ANSWERS = 0.1;
 
     /** Begins quickly, so that passes meet the next fault, and is slow enough to last. */
+    /** Passes only when all clocks jump ahead. */
+    public static final Duration HINT_WINDOW = Duration.ofDays(30);
+
     private static final HintConfig HANDOFF =
-            new HintConfig(Duration.ofMillis(200), Duration.ofMillis(500), 1000, 1 << 20, 2, Duration.ofDays(30));
+            new HintConfig(Duration.ofMillis(200), Duration.ofMillis(500), 1000, 1 << 20, 2, HINT_WINDOW);
 
     private final ClusterSpec spec;
     private final Setup setup;
