@@ -84,7 +84,9 @@ final class ClockPoll {
     /** @param overdue whether a node that does not know the time has waited long enough */
     TimeSetting conclude(TimeSetting before, boolean overdue) {
         if (electorate == (votesItself ? 1 : 0)) {
-            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, ClusterClock.ANY_SLACK, 0);
+            // Peers that abstain may be upgraded before the next poll, so a jump waits for that.
+            long slackMillis = hasAbstention ? TOLERANCE_MILLIS : ClusterClock.ANY_SLACK;
+            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, slackMillis, 0);
         }
         OriginRange range = majorityRange();
         if (before.trust() == Trust.AGREED) {

@@ -100,7 +100,8 @@ class ClockPollTest {
 
         poll.abstained();
         assertThat(poll.conclude(STARTING, false))
-                .isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.ANY_SLACK, 0));
+                .as("a jump waits for the next poll, by which the others may be upgraded")
+                .isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.TOLERANCE_MILLIS, 0));
     }
 
     @Test

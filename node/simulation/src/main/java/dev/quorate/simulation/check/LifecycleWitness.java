@@ -97,7 +97,7 @@ final class LifecycleWitness {
             boolean superseded = erased.getOrDefault(hash, List.of()).stream()
                     .anyMatch(gone ->
                             gone.context().covers(value.dot()) && !gone.dots().contains(value.dot()));
-            if (superseded && value.expirySeconds() > cluster.nowSeconds(machine) && cluster.hasMember(machine)) {
+            if (superseded && value.expirySeconds() > cluster.latestSeconds(machine) && cluster.hasMember(machine)) {
                 findings.violated(
                         "I18",
                         record.key().toString(),
