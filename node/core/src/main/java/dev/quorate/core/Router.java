@@ -259,7 +259,10 @@ public final class Router {
         Consumer<PeerReply> here = reply -> {
             // This loop dates the credits for hints, and that one checks the date. If its clock stayed ahead,
             // it would refuse all hints as expired.
-            long hybridTime = shard.replica().hybridClock().last();
+            // An unconfirmed wall clock must not get into it.
+            long hybridTime = shard.replica().node().time().isKnown()
+                    ? shard.replica().hybridClock().last()
+                    : 0;
             loops.back(loop, () -> {
                         own.replica().hybridClock().catchUpWith(hybridTime);
                         answer.accept(Shard.readsValues(request) ? own.unlessExhausted(reply) : reply);

@@ -199,7 +199,7 @@ public final class Coordinator {
             done.accept(Result.failed(refused.failure()));
             return;
         }
-        if (refusesForeign(hash, done) || refusesUntimed(clockGate.refuses(command), done)) {
+        if (refusesForeign(hash, done) || refusesUntimed(clockGate.refusesWrites(), done)) {
             return;
         }
         Key key = command.key();
@@ -370,7 +370,7 @@ public final class Coordinator {
 
     private void carryOut(PeerRequest.Keyed request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.ForwardGet get && clockGate.refuses(get.command())
-                || request instanceof PeerRequest.ForwardWrite write && clockGate.refuses(write.command())
+                || request instanceof PeerRequest.ForwardWrite && clockGate.refusesWrites()
                 || request instanceof PeerRequest.Vote && clockGate.refuses(request.key())) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (request instanceof PeerRequest.Replicate replicate) {

@@ -4,7 +4,6 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
-import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.Metrics;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says what a node must refuse while it does not know the time (clocks.md Z2). A wrong clock would hide living values, drop the items of sets, and give
- * new values a wrong expiry. Values without an expiry in a bucket of siblings need no clock, and are served. Confined to the event loop.
+ * new values a wrong expiry. Values without an expiry in a bucket of siblings need no clock, and are read and replicated. Confined to the event loop.
  */
 public final class ClockGate {
     private final NodeContext node;
@@ -41,15 +40,9 @@ public final class ClockGate {
         return !node.time().isKnown() && (refuses(get.key()) || get.touchSeconds() != 0);
     }
 
-    /** A condition depends on whether the present value has expired. */
-    public boolean refuses(WriteCommand write) {
-        return !node.time().isKnown()
-                && (refuses(write.key())
-                        || write.expireAfterSeconds() != 0
-                        || write.expirySeconds() != 0
-                        || write.ifAbsent()
-                        || write.ifCurrent()
-                        || write.returnSiblings());
+    /** Every write gets a stamp, which the hybrid clocks of the other owners would follow. */
+    public boolean refusesWrites() {
+        return !node.time().isKnown();
     }
 
     /** Whether what was read must not be shown to a client. */
