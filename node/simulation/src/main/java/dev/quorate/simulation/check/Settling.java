@@ -79,6 +79,7 @@ public final class Settling {
     private void completeChanges(SimCluster cluster) {
         await(cluster, "I13", SECOND / 2, 5 * PATIENCE_NANOS, () -> {
             cluster.retireTheGone();
+            cluster.emptyRefusedCopies();
             return Optional.ofNullable(cluster.unrest());
         });
         fleet.situations().add(Situation.RING_VERSIONS, cluster.ring().changes());
@@ -96,10 +97,16 @@ public final class Settling {
 
     /** I19: all that has ended is collected. If the upgrade has failed so far, the operator repeats it. */
     private void collect(SimCluster cluster) {
-        if (!cluster.deployment().collects() || !cluster.keepsTime()) {
+        if (!cluster.deployment().collects()) {
             return;
         }
-        await(cluster, "I19", SECOND / 2, PATIENCE_NANOS + secondsAhead(cluster) * SECOND, () -> {
+        int wrongSeconds = cluster.latestSeconds(1) - cluster.nowSeconds(1);
+        if (wrongSeconds > MOST_SECONDS_AHEAD) {
+            // What was written while all clocks were far ahead stays for as long. The rest gets its time.
+            world.passWhile(() -> leftover(cluster), SECOND / 2, PATIENCE_NANOS / 2);
+            return;
+        }
+        await(cluster, "I19", SECOND / 2, PATIENCE_NANOS + (wrongSeconds + secondsAhead(cluster)) * SECOND, () -> {
             Optional<String> left = leftover(cluster);
             if (left.isPresent() && !cluster.ring().latest().allows(Feature.COLLECTING)) {
                 cluster.upgrade();

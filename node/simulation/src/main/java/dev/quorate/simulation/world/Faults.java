@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.NodeState;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.HashRange;
@@ -61,6 +62,7 @@ final class Faults {
     private final LimpingFaults limpingFaults;
     private final ClockFaults clockFaults;
     private final NewDisks newDisks;
+    private final NodeSettings settings;
     private final AgreedRing ring;
     private final RedundantDisks redundantDisks;
     private final SimLines lines;
@@ -91,6 +93,7 @@ final class Faults {
         this.clockFaults = new ClockFaults(settings, calendar, room, ring, situations);
         this.newDisks = new NewDisks(calendar, room, ring, situations);
         this.ring = ring;
+        this.settings = settings;
         this.redundantDisks = redundantDisks;
         this.lines = lines;
         this.cluster = settings.spec().number();
@@ -312,6 +315,22 @@ final class Faults {
                     .afterRecovering(copy)
                     .ifPresent(disk -> startOn(machine, disk, fault.lasting(fault.durationNanos() / 20)));
         });
+    }
+
+    /** The floor may pass a declared copy while its node starts. The node then refuses to serve, and the operator starts it empty, as its log says. */
+    void emptyRefusedCopies() {
+        if (!settings.spec().has(Fault.Kind.RECOVERED_COPY)) {
+            return;
+        }
+        for (SimMachine machine : room.machines()) {
+            SimProcess process = machine.process();
+            if (process != null && process.core().state() == NodeState.OLD_COPY) {
+                room.stop(process);
+                room.replaceDisk(machine, new SimDisk(), consultedWhenEmpty);
+                room.end(machine, 1, false);
+                room.start(machine);
+            }
+        }
     }
 
     private void swapDisks(Victim victim, Fault fault) {

@@ -383,6 +383,11 @@ public final class SimCluster implements FaultyPaths.Host {
         room.retireTheGone();
     }
 
+    /** Starts a node empty that has refused the older copy from which it was to recover. */
+    public void emptyRefusedCopies() {
+        faults.emptyRefusedCopies();
+    }
+
     /** Call at the end of the run. */
     public void finish() {
         room.finish();
