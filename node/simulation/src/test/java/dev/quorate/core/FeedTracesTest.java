@@ -177,7 +177,7 @@ class FeedTracesTest {
     }
 
     private static boolean theAskedNodeIsBehindTheOwners(FeedWorld world) {
-        world.d.clockAhead = SKEW.negated();
+        leaveTheAskedNodeBehind(world);
         world.storeFor(40, world.a, world.b, world.c);
         world.catchUp();
         world.skip(100);
@@ -204,11 +204,16 @@ class FeedTracesTest {
     }
 
     private static boolean aSlowNodeScansAfterAnExpiry(FeedWorld world) {
-        world.d.clockAhead = SKEW.negated();
+        leaveTheAskedNodeBehind(world);
         world.storeFor(40, world.a, world.b, world.c);
         world.beginWithScan();
         world.skip(100);
         return world.catchUp().isEmpty();
+    }
+
+    /** Setting its own clock back would make it restart the feeds. */
+    private static void leaveTheAskedNodeBehind(FeedWorld world) {
+        Stream.of(world.a, world.b, world.c, world.e).forEach(node -> node.clockAhead = SKEW);
     }
 
     private static void deleteWhileTheConsumerSleeps(FeedWorld world, int seconds) {

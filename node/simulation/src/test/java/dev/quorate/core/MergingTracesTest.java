@@ -217,7 +217,17 @@ class MergingTracesTest {
             world.wrote(world.a, world.incrementing(1, Duration.ofSeconds(5)));
             world.deleteAt(world.a);
             world.wrote(world.a, world.incrementing(10, HOUR));
-            world.skip(Duration.ofSeconds(10));
+            world.skip(Duration.ofSeconds(20));
+        };
+        assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("10");
+    }
+
+    @Test
+    void anExpiredCounterBeginsAgainWhileItsShareIsStillKept() {
+        Consumer<MergingWorld> events = world -> {
+            world.wrote(world.a, world.incrementing(1, Duration.ofSeconds(5)));
+            world.skip(Duration.ofSeconds(7));
+            world.wrote(world.a, world.incrementing(10, HOUR));
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("10");
         assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N5_A_SHARE_CHANGES_ITS_EXPIRY)))

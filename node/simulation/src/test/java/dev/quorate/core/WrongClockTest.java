@@ -10,6 +10,7 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.replica.LifecycleRules;
@@ -124,7 +125,7 @@ class WrongClockTest {
     }
 
     @Test
-    void aNodeThatStillWaitsForTheTimeServesOnlyWhatNeedsNoClock() {
+    void aNodeThatStillWaitsForTheTimeNeitherJudgesExpiryNorStampsAWrite() {
         LifecycleWorld world = new LifecycleWorld();
         agree(world.cluster);
         world.put("v", MONTH);
@@ -139,7 +140,13 @@ class WrongClockTest {
                         .toString())
                 .contains("confirmed the node's clock");
 
-        ClientCalls.wrote(world.cluster, world.a, ClientCalls.withW(LifecycleWorld.KEY, "lasting", "", 1, 1));
+        ClientWrite plain = ClientCalls.withW(LifecycleWorld.KEY, "lasting", "", 1, 1);
+        assertThat(ClientCalls.failure(ClientCalls.write(world.cluster, world.a, plain))
+                        .kind())
+                .isEqualTo(Failure.Kind.NODE_STARTING);
+
+        world.cluster.pass(Timekeeper.PATIENCE.plus(POLL));
+        ClientCalls.wrote(world.cluster, world.a, plain);
         assertThat(ClientCalls.values(world.get(world.a, 1, null))).containsExactly("lasting");
     }
 

@@ -310,10 +310,8 @@ final class Witness {
         boolean forOthers = after != null && after.hints().stream().anyMatch(hint -> row.contains(hint.owner()));
         NodeEntry self = process.ring(ring.latest()).node(process.name());
         boolean leaves = self != null && self.status() == NodeStatus.DRAINING;
-        long oldest =
-                HybridClock.ofMillis(process.shard().replica().node().clock().wallMillis()
-                        - NodeSettings.HINT_WINDOW.toMillis()
-                        + HybridClock.MAX_AHEAD_MILLIS);
+        long oldest = HybridClock.ofMillis(
+                process.clusterMillis() - NodeSettings.HINT_WINDOW.toMillis() + HybridClock.MAX_AHEAD_MILLIS);
         boolean outdated =
                 before.hints().stream().anyMatch(hint -> hint.owner().equals(owner) && hint.sinceHybridTime() < oldest);
         return (!row.contains(owner) || leaves || outdated) && after != null && (member || forOthers);

@@ -98,6 +98,11 @@ public final class SimProcess implements SimNetwork.Endpoint {
         return running == null ? otherwise : shard().replica().node().ring().state();
     }
 
+    /** The cluster's time as this process has it; 0 before it runs. */
+    public long clusterMillis() {
+        return core == null ? 0 : shard().replica().node().clock().wallMillis();
+    }
+
     /** Whether it is receiving the slot. */
     public boolean receives(int slot) {
         NodeCore running = core;
