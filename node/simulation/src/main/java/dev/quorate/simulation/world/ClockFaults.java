@@ -43,7 +43,7 @@ final class ClockFaults {
     }
 
     /** Half of the errors are below ten minutes, and one in eighteen is over a year. */
-    static long errorMillis(Fault fault) {
+    private static long errorMillis(Fault fault) {
         long millis = (long)
                 (LEAST_MILLIS * StrictMath.pow(MOST_MILLIS / LEAST_MILLIS, fault.intensity() * fault.intensity()));
         return fault.pick() % 2 == 0 ? millis : -millis;

@@ -62,7 +62,8 @@ final class Faults {
     private final LimpingFaults limpingFaults;
     private final ClockFaults clockFaults;
     private final NewDisks newDisks;
-    private final NodeSettings settings;
+    // By machine: the version of the ring in the copy that it was to recover from.
+    private final Map<Integer, Long> ringsOfCopies = new TreeMap<>();
     private final AgreedRing ring;
     private final RedundantDisks redundantDisks;
     private final SimLines lines;
@@ -93,7 +94,6 @@ final class Faults {
         this.clockFaults = new ClockFaults(settings, calendar, room, ring, situations);
         this.newDisks = new NewDisks(calendar, room, ring, situations);
         this.ring = ring;
-        this.settings = settings;
         this.redundantDisks = redundantDisks;
         this.lines = lines;
         this.cluster = settings.spec().number();
@@ -310,6 +310,7 @@ final class Faults {
     private void recoverCopy(SimMachine machine, Fault fault) {
         SimDisk copy = machine.disk().copy();
         copy.declareOldCopy(true);
+        ringsOfCopies.put(machine.number(), redundantDisks.ringOf(copy));
         calendar.later(fault, () -> {
             redundantDisks
                     .afterRecovering(copy)
@@ -319,12 +320,11 @@ final class Faults {
 
     /** The floor may pass a declared copy while its node starts. The node then refuses to serve, and the operator starts it empty, as its log says. */
     void emptyRefusedCopies() {
-        if (!settings.spec().has(Fault.Kind.RECOVERED_COPY)) {
-            return;
-        }
         for (SimMachine machine : room.machines()) {
             SimProcess process = machine.process();
-            if (process != null && process.core().state() == NodeState.OLD_COPY) {
+            boolean passed = ring.latest().floor() > ringsOfCopies.getOrDefault(machine.number(), Long.MAX_VALUE);
+            if (passed && process != null && process.core().state() == NodeState.OLD_COPY) {
+                ringsOfCopies.remove(machine.number());
                 room.stop(process);
                 room.replaceDisk(machine, new SimDisk(), consultedWhenEmpty);
                 room.end(machine, 1, false);

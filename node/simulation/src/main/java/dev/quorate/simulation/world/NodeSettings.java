@@ -28,10 +28,10 @@ public final class NodeSettings {
     private static final double HASTY = 0.05;
     private static final double SMALL_ANSWERS = 0.1;
 
-    /** Begins quickly, so that passes meet the next fault, and is slow enough to last. */
     /** Passes only when all clocks jump ahead. */
     public static final Duration HINT_WINDOW = Duration.ofDays(30);
 
+    /** Begins quickly, so that passes meet the next fault, and is slow enough to last. */
     private static final HintConfig HANDOFF =
             new HintConfig(Duration.ofMillis(200), Duration.ofMillis(500), 1000, 1 << 20, 2, HINT_WINDOW);
 

@@ -78,7 +78,7 @@ final class RedundantDisks {
         return empty().map(empty -> allRun(process -> process.ring().floor() <= version) ? copy : empty);
     }
 
-    private long ringOf(SimDisk disk) {
+    long ringOf(SimDisk disk) {
         Bytes ring = disk.table(Table.META).get(Bytes.utf8("ring"));
         return (ring == null ? settings.genesis() : RingCodec.decode(ring))
                 .version()

@@ -12,6 +12,7 @@ public final class SimClock implements Clock {
     private final double rate;
     private long offsetMillis;
     private long errorMillis;
+    private long highestMillis;
 
     /** @param rate seconds on this machine per second of the world */
     public SimClock(SimWorld world, long offsetMillis, double rate) {
@@ -42,7 +43,13 @@ public final class SimClock implements Clock {
 
     /** Makes the wall clock wrong by this much; 0 corrects it. The checks go on judging by the right one. */
     void setError(long millis) {
+        highestMillis = Math.max(highestMillis, wallMillis());
         errorMillis = millis;
+    }
+
+    /** The latest second that the wall clock has shown, also by an error. */
+    int latestSeconds() {
+        return (int) (Math.max(highestMillis, Math.max(wallMillis(), rightMillis())) / 1000 - Sibling.EPOCH_SECONDS);
     }
 
     boolean isWrong() {

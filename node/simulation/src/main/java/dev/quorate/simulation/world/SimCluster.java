@@ -115,13 +115,9 @@ public final class SimCluster implements FaultyPaths.Host {
         return room.machine(machine).clock().rightMillis();
     }
 
-    /** The latest second by which that machine may have judged expiry so far: the present one, unless all clocks jump ahead in this run. */
+    /** The latest second by which that machine may have judged expiry so far: the present one, unless all clocks have been ahead. */
     public int latestSeconds(int machine) {
-        long aheadMillis = settings.spec().faults().stream()
-                .filter(fault -> fault.kind() == Fault.Kind.ALL_CLOCKS_WRONG)
-                .mapToLong(ClockFaults::errorMillis)
-                .reduce(0, Math::max);
-        return nowSeconds(machine) + (int) ((aheadMillis + 999) / 1000);
+        return keepsTime() ? nowSeconds(machine) : room.machine(machine).clock().latestSeconds();
     }
 
     /** False if all clocks are wrong for a while. Values then expire early or late, cursors expire, and collection may wait for years. */
