@@ -122,8 +122,8 @@ final class CertificateFiles {
         }
         X509Certificate[] chain = credential.chain().toArray(X509Certificate[]::new);
         try {
-            authority.trustManager().checkServerTrusted(chain, Trust.ANY_KEY_EXCHANGE);
-            authority.trustManager().checkClientTrusted(chain, Trust.ANY_KEY_EXCHANGE);
+            authority.trustManagerAt(now).checkServerTrusted(chain, Trust.ANY_KEY_EXCHANGE);
+            authority.trustManagerAt(now).checkClientTrusted(chain, Trust.ANY_KEY_EXCHANGE);
         } catch (CertificateException refused) {
             throw new PemException(
                     file + " is not accepted by " + tls.ca() + " (" + Handshakes.innermost(refused)
@@ -132,7 +132,7 @@ final class CertificateFiles {
                     refused);
         }
         X509Certificate anchor = authority
-                .anchorOf(credential.chain())
+                .anchorOf(credential.chain(), now)
                 .orElseThrow(() -> new PemException(file + " is not accepted by " + tls.ca()));
         requireValid(tls.ca(), anchor, now);
         return new NodeCertificate(authority, anchor, credential, given.nodes());

@@ -60,7 +60,7 @@ final class CurrentTls {
 
     /** An unrelated authority would cut off all clients and peers, unless the certificate in use has ended anyway. */
     private void adopt(NodeCertificate changed) {
-        if (!changed.isRelatedTo(contexts.own) && time.instant().isBefore(contexts.own.end())) {
+        if (!changed.isRelatedTo(contexts.own, time.instant()) && time.instant().isBefore(contexts.own.end())) {
             throw new IllegalArgumentException("tls.ca now holds an unrelated authority, "
                     + changed.anchor().getSubjectX500Principal()
                     + ", which would cut off clients and other nodes. Put the former file back before the next restart,"

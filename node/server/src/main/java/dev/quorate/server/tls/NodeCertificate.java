@@ -36,14 +36,14 @@ record NodeCertificate(Authority authority, X509Certificate anchor, Credential c
     }
 
     /** Whether the two have an authority in common, as they do at each step of a planned change. */
-    boolean isRelatedTo(NodeCertificate other) {
-        return trusts(other) || other.trusts(this);
+    boolean isRelatedTo(NodeCertificate other, Instant now) {
+        return trusts(other, now) || other.trusts(this, now);
     }
 
-    private boolean trusts(NodeCertificate other) {
+    private boolean trusts(NodeCertificate other, Instant now) {
         return isSelfIssued()
                 ? authority.trustsKeyOf(other.authority.issuer())
-                : authority.anchorOf(other.credential.chain()).isPresent();
+                : authority.anchorOf(other.credential.chain(), now).isPresent();
     }
 
     /** When an operator must have replaced a certificate. A node renews the one that it has issued itself. */

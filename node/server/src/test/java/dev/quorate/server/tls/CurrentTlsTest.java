@@ -83,6 +83,20 @@ class CurrentTlsTest {
         assertThat(presented(tls).end()).isBefore(ofCluster.plus(Duration.ofDays(31)));
     }
 
+    @Test
+    void aRenewedFileIsJudgedByTheClustersTime() throws Exception {
+        CurrentTls tls = open(GIVEN);
+        Instant ofCluster = now.plus(Duration.ofDays(20));
+        tls.time().clusterHas(ofCluster);
+        Credential next =
+                authority.issueNode(Subject.of(presented(tls).certificate()).hosts(), ofCluster);
+
+        give(next);
+        tls.look();
+
+        assertThat(presented(tls).chain()).isEqualTo(next.chain());
+    }
+
     private Caller.Kind kindAtPeerPort(CurrentTls tls, Instant issued) {
         return tls.contexts()
                 .callerOf(authority.issueNode(List.of("127.0.0.3"), issued).chain(), Port.PEER, now)
