@@ -373,8 +373,10 @@ public final class NodeProcess implements AutoCloseable {
         warmUp.run(servers.size(), monitoring::reasonToServe);
         await("start serving", core::serve);
         // The voters may answer without a majority of the members. A node that reports ready refuses nothing for lack
-        // of the time.
-        awaitZero(index -> core.shards().get(index).replica().node().time().isKnown() ? 0 : 1, Timekeeper.PATIENCE);
+        // of the time, which it has at the latest after the first poll that begins when its patience is over.
+        awaitZero(
+                index -> core.shards().get(index).replica().node().time().isKnown() ? 0 : 1,
+                Timekeeper.PATIENCE.plusSeconds(1));
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
         runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
