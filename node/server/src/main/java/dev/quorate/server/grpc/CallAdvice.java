@@ -14,6 +14,8 @@ public record CallAdvice(Effect effect, @Nullable BucketType type) {
     public enum Effect {
         UNKNOWN,
         READ,
+        /** A read whose quorum the caller cannot choose, as that of a feed or of a new expiry. */
+        FIXED_READ,
         REPLACE,
         INCREMENT,
         CHANGE_SET
@@ -24,20 +26,19 @@ public record CallAdvice(Effect effect, @Nullable BucketType type) {
     private static final String READ_AGAIN = "The read can be repeated: try again";
 
     String afterTooFewAnswers() {
-        return effect == Effect.READ
+        return reads()
                 ? READ_AGAIN + (type == BucketType.LINEARIZABLE ? "" : smallerQuorum()) + "."
                 : "A write is not rolled back and may still be applied: " + afterUnknownOutcome() + ".";
     }
 
     String withTooFewAlive() {
-        return "Nothing was " + (effect == Effect.READ ? "read" : "written") + ": wait for the nodes" + smallerQuorum()
-                + ".";
+        return "Nothing was " + (reads() ? "read" : "written") + ": wait for the nodes" + smallerQuorum() + ".";
     }
 
     String afterDeadline() {
         String sameWrite = "with the same request_id and a higher attempt";
         return switch (effect) {
-            case READ -> READ_AGAIN + ", or allow more time.";
+            case READ, FIXED_READ -> READ_AGAIN + ", or allow more time.";
             case UNKNOWN, REPLACE ->
                 "A write may have been applied: read the key, or repeat the write " + sameWrite + ".";
             case INCREMENT -> "A write may have been applied: " + afterUnknownOutcome() + ", or " + sameWrite + ".";
@@ -48,14 +49,21 @@ public record CallAdvice(Effect effect, @Nullable BucketType type) {
     /** The end of a sentence. */
     String afterUnknownOutcome() {
         return switch (effect) {
-            case READ -> "try again";
+            case READ, FIXED_READ -> "try again";
             case UNKNOWN, REPLACE -> "read the key before you write again";
             case INCREMENT -> "repeat the increment only if it may count twice";
             case CHANGE_SET -> "repeat the change, which is safe in a set";
         };
     }
 
+    private boolean reads() {
+        return effect == Effect.READ || effect == Effect.FIXED_READ;
+    }
+
     private String smallerQuorum() {
+        if (effect == Effect.FIXED_READ) {
+            return "";
+        }
         if (type == BucketType.LINEARIZABLE) {
             return ", since a linearizable bucket needs a majority of the key's owners";
         }

@@ -166,6 +166,7 @@ class StatusMappingTest {
             NOT_ENOUGH_REPLICAS_ALIVE | REPLACE    | LINEARIZABLE | since a linearizable bucket needs a majority of the key's owners.
             QUORUM_NOT_MET            | READ       | LINEARIZABLE | The read can be repeated: try again.
             QUORUM_NOT_MET            | READ       | SET          | The read can be repeated: try again, or use a smaller R.
+            QUORUM_NOT_MET            | FIXED_READ | SET          | The read can be repeated: try again.
             QUORUM_NOT_MET            | CHANGE_SET | SET          | may still be applied: repeat the change, which is safe in a set.
             OUTCOME_UNKNOWN           | INCREMENT  | COUNTER      | repeat the increment only if it may count twice.
             DEADLINE                  | READ       | LATEST       | The read can be repeated: try again, or allow more time.

@@ -44,6 +44,7 @@ public final class ClientOperations {
 
     private enum OperationKind {
         GET("get"),
+        TOUCH("get"),
         PUT("put"),
         DELETE("delete"),
         INCREMENT("increment"),
@@ -58,12 +59,13 @@ public final class ClientOperations {
         }
 
         boolean writes() {
-            return this != GET && !isPage();
+            return this != GET && this != TOUCH && !isPage();
         }
 
         CallAdvice.Effect effect() {
             return switch (this) {
-                case GET, SCAN, CHANGES -> CallAdvice.Effect.READ;
+                case GET, SCAN -> CallAdvice.Effect.READ;
+                case TOUCH, CHANGES -> CallAdvice.Effect.FIXED_READ;
                 case PUT, DELETE -> CallAdvice.Effect.REPLACE;
                 case INCREMENT -> CallAdvice.Effect.INCREMENT;
                 case UPDATE_SET -> CallAdvice.Effect.CHANGE_SET;
@@ -133,7 +135,7 @@ public final class ClientOperations {
                 get -> passes(call.credential().objectionTo(get), recipient)
                         && run(
                                 call,
-                                OperationKind.GET,
+                                get.touch() == null ? OperationKind.GET : OperationKind.TOUCH,
                                 get.bucket(),
                                 get.key(),
                                 () -> router.get(get, timeout, call.connection()::owedBytes),
@@ -379,7 +381,7 @@ public final class ClientOperations {
 
     private Metrics.Histogram latencyOf(OperationKind kind) {
         return switch (kind) {
-            case GET -> getNanos;
+            case GET, TOUCH -> getNanos;
             case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
             case SCAN -> scanNanos;
             case CHANGES -> changesNanos;
