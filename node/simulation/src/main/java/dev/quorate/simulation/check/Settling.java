@@ -27,6 +27,9 @@ public final class Settling {
     /** The time in which all hints must be delivered, or all ended records collected. */
     private static final long PATIENCE_NANOS = 60 * SECOND;
 
+    /** What was written by a time further ahead is not collected before the run ends, so it cannot disturb the later checks. */
+    private static final int LONGEST_AWAITED_ERROR_SECONDS = 200;
+
     /** How far a restart puts a hybrid clock ahead. */
     private static final int MOST_SECONDS_AHEAD = 20;
 
@@ -101,9 +104,9 @@ public final class Settling {
             return;
         }
         int wrongSeconds = cluster.latestSeconds(1) - cluster.nowSeconds(1);
-        if (wrongSeconds > MOST_SECONDS_AHEAD) {
+        if (wrongSeconds > LONGEST_AWAITED_ERROR_SECONDS) {
             // What was written while all clocks were far ahead stays for as long. The rest gets its time.
-            world.passWhile(() -> leftover(cluster), SECOND / 2, PATIENCE_NANOS / 2);
+            world.passWhile(() -> leftover(cluster), SECOND / 2, PATIENCE_NANOS + MOST_SECONDS_AHEAD * SECOND);
             return;
         }
         await(cluster, "I19", SECOND / 2, PATIENCE_NANOS + (wrongSeconds + secondsAhead(cluster)) * SECOND, () -> {
