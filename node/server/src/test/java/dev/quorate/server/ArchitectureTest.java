@@ -129,7 +129,7 @@ class ArchitectureTest {
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",
-                                "AcceptedConnection CurrentTls TransportSecurity AuditFile AuditLog",
+                                "AcceptedConnection CertificateTime CurrentTls TransportSecurity AuditFile AuditLog",
                                 "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess WarmUp")
                         .flatMap(names -> Stream.of(names.split(" ")))
                         .toList());

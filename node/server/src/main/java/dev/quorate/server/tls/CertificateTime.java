@@ -21,17 +21,17 @@ final class CertificateTime implements InstantSource {
     private static final Duration NOTICEABLE = Duration.ofSeconds(1);
 
     /** The cluster's time at a moment of the monotonic clock. */
-    private record Reading(Instant time, long nanos) {}
+    private record TimeSample(Instant time, long nanos) {}
 
     private final InstantSource machine;
-    private volatile @Nullable Reading latest;
+    private volatile @Nullable TimeSample latest;
 
     CertificateTime(InstantSource machine) {
         this.machine = machine;
     }
 
     void clusterHas(Instant now) {
-        latest = new Reading(now, System.nanoTime());
+        latest = new TimeSample(now, System.nanoTime());
     }
 
     /** The cluster's time; the machine's while the two agree, and until the node has a ring. */
@@ -67,11 +67,11 @@ final class CertificateTime implements InstantSource {
     }
 
     private Instant ofCluster(Instant own) {
-        Reading reading = latest;
-        if (reading == null) {
+        TimeSample sample = latest;
+        if (sample == null) {
             return own;
         }
-        Instant carried = reading.time().plusNanos(System.nanoTime() - reading.nanos());
+        Instant carried = sample.time().plusNanos(System.nanoTime() - sample.nanos());
         return Duration.between(own, carried).abs().compareTo(NOTICEABLE) > 0 ? carried : own;
     }
 }
