@@ -59,7 +59,6 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     private final ClientQueue queue;
     private final @Nullable Channel channel;
     private final int mostCalls;
-    private final long openedAtNanos = System.nanoTime();
     private int calls;
     private int toldCalls;
     /** Calls of many messages, which are not limited: some stay open for as long as a program runs. */
@@ -67,6 +66,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
 
     private boolean madeUnaryCall;
     private boolean sentAway;
+    private long crowdedAtNanos = System.nanoTime();
     private int looksSinceRefusal;
     private @Nullable ChannelHandlerContext http2Context;
     private @Nullable Http2ConnectionHandler http2;
@@ -238,6 +238,9 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         underWay++;
         ofStreams += ofStream ? 1 : 0;
         madeUnaryCall |= !ofStream;
+        if (isCrowded()) {
+            crowdedAtNanos = System.nanoTime();
+        }
     }
 
     /** Bytes of values that were read for an operation under way; negative when it is complete. */
@@ -317,8 +320,17 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         return madeUnaryCall && streams == 0 && !sentAway;
     }
 
-    boolean isOlderThan(Duration age) {
-        return System.nanoTime() - openedAtNanos > age.toNanos();
+    /**
+     * Whether the connection has been open for that long, and far from its limit of calls. Calls beyond the limit wait in the client, where the node
+     * cannot see them, and gRPC fails those at a GOAWAY.
+     */
+    boolean hasHadRoomFor(Duration time) {
+        return !isCrowded() && System.nanoTime() - crowdedAtNanos > time.toNanos();
+    }
+
+    /** Half of the limit counts, since a client fills the places of answered calls a round trip later. */
+    private boolean isCrowded() {
+        return http2 != null && 2L * http2.connection().numActiveStreams() >= toldCalls;
     }
 
     /** gRPC sends GOAWAY, and closes the socket when all calls have ended, also those that were on their way. */

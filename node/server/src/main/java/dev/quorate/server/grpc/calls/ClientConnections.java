@@ -155,7 +155,7 @@ public final class ClientConnections extends ServerTransportFilter {
     /** Asks the clients that make only unary calls for keys to connect again, without failing a call. Returns the number of their connections. */
     public int sendAwayUnaryClients(Duration leastAge) {
         List<ClientConnection> chosen = open.values().stream()
-                .filter(connection -> connection.isOfUnaryClient() && connection.isOlderThan(leastAge))
+                .filter(connection -> connection.isOfUnaryClient() && connection.hasHadRoomFor(leastAge))
                 .toList();
         chosen.forEach(ClientConnection::sendAway);
         return chosen.size();

@@ -59,16 +59,20 @@ class ClientConnectionsTest {
     private final LoopMetrics metrics = new LoopMetrics();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private static final ByteString LATE = ByteString.copyFromUtf8("late");
+    private static final GetRequest UNANSWERED =
+            GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("kept")).build();
 
     private final AtomicLong looks = new AtomicLong();
     private final AtomicReference<StreamObserver<GetResponse>> late = new AtomicReference<>();
     private final Map<ClientCall<?, ?>, AtomicReference<Status>> unread = new HashMap<>();
+    private final AtomicLong kept = new AtomicLong();
+    private ClientConnections connections;
     private Server server;
 
     @BeforeEach
     void start() throws Exception {
         Capacity capacity = new Capacity(10_000, BUDGET_BYTES, metrics);
-        ClientConnections connections = new ClientConnections(
+        connections = new ClientConnections(
                 capacity, TestCalls.turns(new SystemClock(), loop, capacity, metrics), new FastTimers(), metrics);
         Admission admission = new Admission(capacity, connections, metrics);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -188,6 +192,24 @@ class ClientConnectionsTest {
         await().until(() -> metrics.value("admission_bytes") == 0);
     }
 
+    @Test
+    void aClientWhoseCallsWaitForTheLimitIsNotSentAway() throws Exception {
+        ManagedChannel crowded = channel();
+        for (int i = 0; i < 1024; i++) {
+            ask(crowded, KvServiceGrpc.getGetMethod(), UNANSWERED);
+        }
+        await().until(() -> kept.get() == 1024);
+        assertThat(sendAway()).isZero();
+
+        ask(channel(), KvServiceGrpc.getGetMethod(), UNANSWERED);
+        await().until(() -> kept.get() == 1025);
+        assertThat(sendAway()).isOne();
+    }
+
+    private int sendAway() throws Exception {
+        return loop.ask(Duration.ofSeconds(10), () -> connections.sendAwayUnaryClients(Duration.ZERO));
+    }
+
     private static long ended(List<AtomicReference<Status>> calls, Status.Code code) {
         return calls.stream()
                 .filter(call -> call.get() != null && call.get().getCode() == code)
@@ -247,7 +269,10 @@ class ClientConnectionsTest {
                 observer.onError(StatusMapping.exception(objection));
                 return;
             }
-            if (request.getKey().equals(LATE)) {
+            if (request.equals(UNANSWERED)) {
+                CallContext.current().connection().began(false);
+                kept.incrementAndGet();
+            } else if (request.getKey().equals(LATE)) {
                 late.set(observer);
             } else {
                 answer(observer);
