@@ -3,7 +3,6 @@ package dev.quorate.core.version;
 import dev.quorate.core.model.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -142,7 +141,9 @@ public class CounterRules {
 
     /** Schedules a delete of the increments that have no expiry. Adding them again with one would count them twice if two nodes did it (rules.md N8). */
     protected CounterState expire(CounterState state, CounterWrite write) {
-        return state.scheduling(Map.of(write.expirySeconds(), state.added().without(Tally.Share::expires)));
+        SortedMap<Integer, Tally> delete = new TreeMap<>();
+        delete.put(write.expirySeconds(), state.added().without(Tally.Share::expires));
+        return state.scheduling(delete);
     }
 
     /** Marks the known increments as deleted, so that two concurrent deletes remove them once (rules.md N3). */

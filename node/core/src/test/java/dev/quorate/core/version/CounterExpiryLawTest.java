@@ -69,6 +69,8 @@ class CounterExpiryLawTest {
         private final Known[] known = new Known[3];
         private final int[] boots = new int[3];
         private long sequence;
+        // The bits of the increments that were made without an expiry.
+        private long lasting;
         int now = 1000;
 
         Replicas(CounterRules rules) {
@@ -78,9 +80,13 @@ class CounterExpiryLawTest {
         /** @param amount 0 only deletes */
         void write(int at, boolean deletes, long amount, int expiry, boolean ensures) {
             Map<Long, Integer> ends = new HashMap<>(known[at] == null ? Map.of() : known[at].ends);
-            ends.replaceAll((bit, end) -> deletes ? 0 : ensures && end == NEVER ? expiry : end);
+            // The earliest time that any node has scheduled for an increment counts.
+            boolean schedules = ensures && ends.containsValue(NEVER);
+            ends.replaceAll(
+                    (bit, end) -> deletes ? 0 : schedules && (lasting & bit) != 0 ? Math.min(end, expiry) : end);
             int last = ends.values().stream().reduce(0, Math::max);
             ends.put(amount, amount == 0 ? 0 : last > now ? last : expiry);
+            lasting |= ends.get(amount) == NEVER ? amount : 0;
             Dot dot = new Dot(new Actor(1, at + 1, boots[at]), ++sequence);
             OptionalLong added = amount == 0 ? OptionalLong.empty() : OptionalLong.of(amount);
             var write = new CounterRules.CounterWrite(deletes, added, dot, 1, expiry, ensures);
