@@ -253,9 +253,8 @@ export class Node implements PipelineOwner, Ticking {
     if (pipeline === this.active) this.active = undefined;
     if (pipeline === this.successor) this.successor = undefined;
     this.retired.delete(pipeline);
-    pipeline.close(cause);
     const others = [this.active, this.successor, ...this.retired];
-    if (!others.some((other) => other?.channel === pipeline.channel)) pipeline.channel.close();
+    pipeline.close(cause, !others.some((other) => other?.channel === pipeline.channel));
   }
 
   /** Opens a stream. Each connection gets a new channel, so that gRPC's backoff never delays a reconnection. */

@@ -112,13 +112,17 @@ export class Pipeline {
     this.stream.write({ operations: [] });
   }
 
-  /** Cancels the stream, and fails the attempts that have no answer yet. */
-  close(cause: Error): void {
+  /** Cancels the stream, and fails the attempts that have no answer yet. With `lastOfChannel`, the channel closes too. */
+  close(cause: Error, lastOfChannel: boolean): void {
     const { address } = this.owner;
     this.closed = true;
     clearInterval(this.watchdog);
-    this.stream.cancel();
-    for (const call of this.unaryCalls) call.cancel();
+    // This may run inside a callback of Node's HTTP/2 code, where resetting a stream can make that loop for ever.
+    setImmediate(() => {
+      this.stream.cancel();
+      for (const call of this.unaryCalls) call.cancel();
+      if (lastOfChannel) this.channel.close();
+    });
 
     // A node that shuts down answers every operation that it has begun, so the others have written nothing.
     const draining = grpcError(address, cause, 'CONNECTION_LOST').reason === 'NODE_DRAINING';
