@@ -3,9 +3,9 @@ package dev.quorate.benchmarks;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;

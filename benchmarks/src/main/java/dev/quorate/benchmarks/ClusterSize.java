@@ -1,7 +1,7 @@
 package dev.quorate.benchmarks;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;

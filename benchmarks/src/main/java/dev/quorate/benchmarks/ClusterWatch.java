@@ -1,7 +1,7 @@
 package dev.quorate.benchmarks;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;

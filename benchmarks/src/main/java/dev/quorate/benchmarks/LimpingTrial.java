@@ -1,11 +1,11 @@
 package dev.quorate.benchmarks;
 
-import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.TypeName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.quorate.benchmarks;
 
-import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.cli.terminal.TypeName;
 
 /** The call by which a load writes, named as on the command line. */
 enum WriteCall {

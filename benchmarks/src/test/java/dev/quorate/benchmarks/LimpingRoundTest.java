@@ -3,8 +3,8 @@ package dev.quorate.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.TypeName;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,8 @@
 package dev.quorate.cli;
 
+import dev.LocalMachines;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
+import dev.quorate.cli.autoscale.AutoscaleRunCommand;
 import dev.quorate.cli.backup.BackupGroup;
 import dev.quorate.cli.bucket.BucketGroup;
 import dev.quorate.cli.bulk.ExportCommand;
@@ -53,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IFactory;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.MissingParameterException;
@@ -172,7 +175,7 @@ public final class Kvctl {
 
     private static CommandLine tree(Terminal terminal, List<String> lateCommands) {
         Kvctl root = new Kvctl(terminal);
-        CommandLine line = new CommandLine(root);
+        CommandLine line = new CommandLine(root, new Commands());
         for (String name : lateCommands) {
             Class<?> type = lateCommand(name);
             if (type != null) {
@@ -228,7 +231,7 @@ public final class Kvctl {
      */
     static Optional<CommandLine> namedCommand(Terminal terminal, String... arguments) {
         GlobalOptions options = new GlobalOptions(terminal);
-        CommandLine root = new CommandLine(CommandSpec.create().name("kvctl"));
+        CommandLine root = new CommandLine(CommandSpec.create().name("kvctl"), new Commands());
         root.addMixin(KvctlCommand.GLOBAL_OPTIONS, options);
         CommandLine group = root;
         Class<?> type = Kvctl.class;
@@ -246,7 +249,7 @@ public final class Kvctl {
                 configured(root, options);
                 return understands(root, arguments) ? Optional.of(root) : Optional.empty();
             }
-            CommandLine next = new CommandLine(CommandSpec.create());
+            CommandLine next = new CommandLine(CommandSpec.create(), new Commands());
             group.addSubcommand(argument, next);
             group = next;
             type = named;
@@ -292,6 +295,16 @@ public final class Kvctl {
         @Override
         public Path convert(String name) {
             return RawText.path(name);
+        }
+    }
+
+    /** Creates the commands, and hands them what they need from packages that they must not depend on. */
+    private static final class Commands implements IFactory {
+        @Override
+        public <K> K create(Class<K> type) throws Exception {
+            return type == AutoscaleRunCommand.class
+                    ? type.cast(new AutoscaleRunCommand(LocalMachines::new))
+                    : CommandLine.defaultFactory().create(type);
         }
     }
 

@@ -3,8 +3,8 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.local.ClusterFile;

@@ -3,7 +3,6 @@ package dev.quorate.cli.autoscale;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.dev.LocalMachines;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.machines.CommandMachines;
@@ -118,6 +117,12 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             description = "command: the program to call with 'list', 'total RACK N' or 'release NAME'.")
     private @Nullable Path program;
 
+    private final FolderMachines.Opener localMachines;
+
+    public AutoscaleRunCommand(FolderMachines.Opener localMachines) {
+        this.localMachines = localMachines;
+    }
+
     @Override
     protected ExitCode run() throws Exception {
         for (Provider other : Provider.values()) {
@@ -134,8 +139,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
                     "--machines local scales the cluster of a folder: leave out --endpoints and KVCTL_ENDPOINTS");
             ClusterFolder folder = LinkedFile.select(
                     ClusterFolder.chosen(directory, terminal()), options().cluster());
-            LocalMachines machines =
-                    new LocalMachines(folder, terminal(), options().timeout());
+            FolderMachines machines =
+                    localMachines.open(folder, terminal(), options().timeout());
             return control(machines, machines::endpoints, machines::exists);
         }
         Machines machines = provider == Provider.kubernetes ? kubernetes() : command();

@@ -1,7 +1,7 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;

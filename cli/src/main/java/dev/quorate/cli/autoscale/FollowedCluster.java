@@ -1,7 +1,7 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.ExpectedNode;
 import dev.quorate.cli.connect.Stubs;

@@ -1,6 +1,6 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;

@@ -1,6 +1,6 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
@@ -48,8 +48,8 @@ final class PlanCheck {
             }
             long disk = member.getWork().getDiskBytes();
             if (shrinks && node.getSlotsIn() > 0 && disk > 0 && node.getPeakBytes() > FULLEST_DISK * disk) {
-                return Optional.of(node.getId() + " would hold " + ClusterChanges.bytes(node.getPeakBytes())
-                        + ", more than 85 % of its " + ClusterChanges.bytes(disk));
+                return Optional.of(node.getId() + " would hold " + Quantities.bytes(node.getPeakBytes())
+                        + ", more than 85 % of its " + Quantities.bytes(disk));
             }
         }
         return Optional.empty();

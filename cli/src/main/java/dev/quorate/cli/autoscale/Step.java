@@ -1,8 +1,8 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
@@ -366,6 +366,6 @@ final class Step {
     }
 
     private static String words(Duration time) {
-        return ClusterChanges.duration(time.toMillis());
+        return Quantities.duration(time.toMillis());
     }
 }

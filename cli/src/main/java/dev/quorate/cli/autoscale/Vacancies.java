@@ -1,7 +1,8 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.HoldReason;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
@@ -101,7 +102,7 @@ final class Vacancies {
                 machine.ended()
                         ? "its node ended before it joined"
                         : "no node has joined from it within "
-                                + ClusterChanges.duration(timing.patience().toMillis()));
+                                + Quantities.duration(timing.patience().toMillis()));
     }
 
     private Action afterMember(Machine machine, Member former) {

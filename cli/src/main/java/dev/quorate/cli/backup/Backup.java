@@ -1,12 +1,13 @@
 package dev.quorate.cli.backup;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.bucket.TypeName;
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Feed;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -95,7 +95,7 @@ record Backup(Path folder, Manifest manifest) {
     void verify(List<Part> parts, Workers workers, Consumer<Entry> entries) throws IOException, InterruptedException {
         Queue<String> problems = new ConcurrentLinkedQueue<>();
         AtomicInteger read = new AtomicInteger();
-        workers.run(parts, () -> "checked " + read + " of " + count(parts.size(), "part"), part -> {
+        workers.run(parts, () -> "checked " + read + " of " + Quantities.count(parts.size(), "part"), part -> {
             try (PartReader reader = new PartReader(folder, part)) {
                 for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
                     entries.accept(entry);
@@ -106,7 +106,7 @@ record Backup(Path folder, Manifest manifest) {
             read.incrementAndGet();
         });
         if (!problems.isEmpty()) {
-            throw damaged(problems.size() + " of " + count(parts.size(), "part") + " cannot be used:\n  "
+            throw damaged(problems.size() + " of " + Quantities.count(parts.size(), "part") + " cannot be used:\n  "
                     + problems.stream().sorted().limit(PROBLEMS_NAMED).collect(Collectors.joining("\n  ")));
         }
     }
@@ -181,9 +181,9 @@ record Backup(Path folder, Manifest manifest) {
     }
 
     String summary() {
-        return (isIncrement() ? "an increment of " : "") + count(keys(), "key") + " in "
-                + count(manifest.getBucketsCount(), "bucket") + ", "
-                + ClusterChanges.bytes(fileBytes())
+        return (isIncrement() ? "an increment of " : "") + Quantities.count(keys(), "key") + " in "
+                + Quantities.count(manifest.getBucketsCount(), "bucket") + ", "
+                + Quantities.bytes(fileBytes())
                 + (manifest.getOmittedBucketsCount() == 0
                         ? ""
                         : ", without " + String.join(" and ", manifest.getOmittedBucketsList()));
@@ -211,7 +211,4 @@ record Backup(Path folder, Manifest manifest) {
     }
 
     /** "1 key", "2,104 keys". */
-    static String count(long number, String thing) {
-        return String.format(Locale.ROOT, "%,d %s%s", number, thing, number == 1 ? "" : "s");
-    }
 }

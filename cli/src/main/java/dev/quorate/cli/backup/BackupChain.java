@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Part;
 import java.io.IOException;
@@ -128,7 +129,7 @@ record BackupChain(List<Backup> backups) {
     void warnOfMissingData(Consumer<String> messages) {
         long partialKeys = backups.stream().mapToLong(Backup::partialKeys).sum();
         if (partialKeys > 0) {
-            messages.accept("warning: siblings of " + Backup.count(partialKeys, "key") + " were not backed up");
+            messages.accept("warning: siblings of " + Quantities.count(partialKeys, "key") + " were not backed up");
         }
         last().warnOfMissingNodes(messages);
     }

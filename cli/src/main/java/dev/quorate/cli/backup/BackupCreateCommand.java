@@ -1,13 +1,16 @@
 package dev.quorate.cli.backup;
 
 import com.google.protobuf.Timestamp;
-import dev.quorate.cli.cluster.ClusterChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.Pace;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
@@ -93,7 +96,7 @@ final class BackupCreateCommand extends KvctlCommand {
     @Override
     protected ExitCode run() throws InterruptedException {
         long startNanos = System.nanoTime();
-        Workers workers = pace.workers(this::say);
+        Workers workers = new Workers(pace.threads(HashRange.COUNT), this::say);
         Path folder = terminal().workingDirectory().resolve(named);
         MetricsFile metrics = metricsFile == null
                 ? null
@@ -110,14 +113,14 @@ final class BackupCreateCommand extends KvctlCommand {
             keys.set(before.keys());
             if (!before.manifest().getId().equals(fresh.getId())) {
                 say("continuing the backup that began at " + before.start() + ", after "
-                        + Backup.count(before.keys(), "key"));
+                        + Quantities.count(before.keys(), "key"));
             }
             requireSameBuckets(before.manifest(), fresh.getBucketsList());
             Catalog atEnd;
             try {
                 workers.run(
                         unfinished.openFeeds(),
-                        () -> "so far: " + Backup.count(keys.get(), "change") + pace.remark(),
+                        () -> "so far: " + Quantities.count(keys.get(), "change") + pace.remark(),
                         feed -> {
                             try (RotatingConnection cluster =
                                     new RotatingConnection(endpoints, options().timeout(), pace)) {
@@ -126,7 +129,7 @@ final class BackupCreateCommand extends KvctlCommand {
                         });
                 workers.run(
                         unfinished.openRanges(),
-                        () -> "so far: " + Backup.count(keys.get(), "key") + ", "
+                        () -> "so far: " + Quantities.count(keys.get(), "key") + ", "
                                 + (HashRange.COUNT - unfinished.openRanges().size()) + " of " + HashRange.COUNT
                                 + " ranges" + pace.remark(),
                         range -> read(range, endpoints, unfinished));
@@ -140,7 +143,7 @@ final class BackupCreateCommand extends KvctlCommand {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "cannot write the backup in " + folder + ", where "
-                            + ClusterChanges.bytes(folder.toFile().getUsableSpace()) + " are free: "
+                            + Quantities.bytes(folder.toFile().getUsableSpace()) + " are free: "
                             + DurableFiles.cause(e),
                     "correct that; the same command continues the backup",
                     e);
@@ -330,7 +333,7 @@ final class BackupCreateCommand extends KvctlCommand {
             printLine(backup.summary() + ", after " + (seconds < 120 ? seconds + " s" : seconds / 60 + " min"));
         }
         if (backup.partialKeys() > 0) {
-            say("siblings of " + Backup.count(backup.partialKeys(), "key")
+            say("siblings of " + Quantities.count(backup.partialKeys(), "key")
                     + " are missing: merge them with 'kvctl key resolve', and back up again");
         }
         backup.warnOfMissingNodes(this::say);

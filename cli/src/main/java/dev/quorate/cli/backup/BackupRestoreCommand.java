@@ -2,19 +2,23 @@ package dev.quorate.cli.backup;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.BackupChain.Piece;
-import dev.quorate.cli.bucket.BucketChanges;
 import dev.quorate.cli.bucket.BucketWarnings;
-import dev.quorate.cli.bucket.CopyTally;
 import dev.quorate.cli.bucket.FirstVersions;
-import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.Pace;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.UserFolders;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Link;
@@ -84,7 +88,7 @@ final class BackupRestoreCommand extends KvctlCommand {
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
-        Workers workers = pace.workers(this::say);
+        Workers workers = new Workers(pace.threads(HashRange.COUNT), this::say);
         CommandFailure.require(as == null || chosen.size() == 1, "--as needs exactly one --bucket");
         if (as != null) {
             BucketChanges.checkName(as);
@@ -111,10 +115,10 @@ final class BackupRestoreCommand extends KvctlCommand {
                         .mapToLong(Piece::keys)
                         .sum();
                 if (keysBefore > 0) {
-                    say("continuing after " + Backup.count(keysBefore, "key"));
+                    say("continuing after " + Quantities.count(keysBefore, "key"));
                     total.same(keysBefore);
                 }
-                String all = Backup.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
+                String all = Quantities.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
                 new RestoreWriter(targets, empty, changed, admin.topology(), () -> connect(endpoints), pace, total)
                         .write(
                                 pieces.stream()
@@ -263,7 +267,7 @@ final class BackupRestoreCommand extends KvctlCommand {
             printJson(json);
         } else {
             printLine(total.line("written to " + String.join(", ", names))
-                    + (users.isEmpty() ? "" : "; " + Backup.count(users.size(), "user") + " added"));
+                    + (users.isEmpty() ? "" : "; " + Quantities.count(users.size(), "user") + " added"));
         }
         if (chosen.isEmpty() && backup.manifest().getOmittedBucketsCount() > 0) {
             say("warning: the backup was made without "

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.backup.v1.Manifest;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class BackupVerifyCommand extends KvctlCommand {
                                 + (incremental.contains(bucket.getName()) ? " changed" : "")));
         print(table);
         printLine("intact: " + backup.summary() + ", "
-                + (manifest.getByAdmin() ? Backup.count(manifest.getUsersCount(), "user") : "without users")
+                + (manifest.getByAdmin() ? Quantities.count(manifest.getUsersCount(), "user") : "without users")
                 + "; begun at " + backup.start() + " in cluster " + manifest.getClusterId());
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.cli.bucket.BucketChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;

@@ -2,6 +2,7 @@ package dev.quorate.cli.backup;
 
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.FeedFailures;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;

@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;

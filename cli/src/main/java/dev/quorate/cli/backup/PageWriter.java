@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.cli.key.Key;
+import dev.quorate.cli.connect.Pace;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import java.io.IOException;

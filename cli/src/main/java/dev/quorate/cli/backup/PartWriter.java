@@ -2,6 +2,7 @@ package dev.quorate.cli.backup;
 
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.google.protobuf.CodedOutputStream;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Part;
 import java.io.BufferedOutputStream;

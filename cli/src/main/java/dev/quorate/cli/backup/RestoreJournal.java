@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.backup.BackupChain.Piece;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.RestoreProgress;
 import java.io.IOException;

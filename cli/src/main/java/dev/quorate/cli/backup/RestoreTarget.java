@@ -1,13 +1,15 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.cli.bucket.BucketChanges;
-import dev.quorate.cli.bucket.CopyWrites;
 import dev.quorate.cli.bucket.FirstVersions;
-import dev.quorate.cli.bucket.TypeName;
-import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.bulk.CopyWrites;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.kv.v1.Mode;
@@ -53,7 +55,7 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         } while (!request.getPageToken().isEmpty() && (keys == 0 || System.nanoTime() - startNanos < COUNT_NANOS));
         if (keys > 0) {
             throw CommandFailure.precondition(
-                    name + " has " + (request.getPageToken().isEmpty() ? "" : "at least ") + Backup.count(keys, "key")
+                    name + " has " + (request.getPageToken().isEmpty() ? "" : "at least ") + Quantities.count(keys, "key")
                             + "; nothing was written",
                     "restore it under another name with --bucket " + saved.getName()
                             + " --as NAME; or add --resume, if these keys are from an" + " interrupted restore");

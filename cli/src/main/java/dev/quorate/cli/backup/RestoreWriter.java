@@ -2,9 +2,11 @@ package dev.quorate.cli.backup;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.backup.BackupChain.Piece;
-import dev.quorate.cli.bucket.CopyTally;
-import dev.quorate.cli.bucket.CopyTarget;
-import dev.quorate.cli.bucket.CopyWrites;
+import dev.quorate.cli.bulk.CopyTally;
+import dev.quorate.cli.bulk.CopyTarget;
+import dev.quorate.cli.bulk.CopyWrites;
+import dev.quorate.cli.connect.Pace;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;

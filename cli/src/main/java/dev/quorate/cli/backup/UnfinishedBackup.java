@@ -2,7 +2,9 @@ package dev.quorate.cli.backup;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.CreateProgress;
 import dev.quorate.proto.backup.v1.Feed;
@@ -74,7 +76,7 @@ final class UnfinishedBackup implements AutoCloseable {
                 .toList();
         if (!names.contains(PROGRESS) && !foreign.isEmpty()) {
             throw CommandFailure.precondition(
-                    folder + " is not empty: it has " + Backup.count(foreign.size(), "file") + ", such as "
+                    folder + " is not empty: it has " + Quantities.count(foreign.size(), "file") + ", such as "
                             + foreign.get(0) + "; nothing was written",
                     "name a new folder");
         }

@@ -1,16 +1,21 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.bulk.CopyTally;
+import dev.quorate.cli.bulk.CopyTarget;
+import dev.quorate.cli.bulk.CopyWrites;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.TokenFile;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;

@@ -1,12 +1,14 @@
 package dev.quorate.cli.bucket;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Lifetimes;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.io.IOException;
 import java.io.InputStream;

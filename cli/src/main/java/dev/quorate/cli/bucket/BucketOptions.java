@@ -1,10 +1,10 @@
 package dev.quorate.cli.bucket;
 
 import com.google.protobuf.Duration;
-import dev.quorate.cli.key.Lifetimes;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.admin.v1.BlindWrites;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.ReadRepair;

@@ -1,8 +1,9 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.cluster.StageReplicasCommand;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;

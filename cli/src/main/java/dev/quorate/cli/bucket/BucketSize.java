@@ -1,11 +1,11 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -53,7 +53,7 @@ record BucketSize(long keys, long bytes, @Nullable String stoppedBecause) {
     }
 
     String words() {
-        String size = keys + (keys == 1 ? " key, " : " keys, ") + ClusterChanges.bytes(bytes);
+        String size = keys + (keys == 1 ? " key, " : " keys, ") + Quantities.bytes(bytes);
         return stoppedBecause == null ? size : "at least " + size + ", and perhaps far more (" + stoppedBecause + ")";
     }
 }

@@ -1,7 +1,9 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -2,8 +2,9 @@ package dev.quorate.cli.bucket;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.Duration;
-import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import java.util.List;

@@ -1,12 +1,11 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.backup.RotatingConnection;
-import dev.quorate.cli.bucket.CopyWrites;
-import dev.quorate.cli.bucket.TypeName;
-import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetResponse;

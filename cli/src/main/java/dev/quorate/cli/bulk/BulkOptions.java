@@ -1,6 +1,6 @@
 package dev.quorate.cli.bulk;
 
-import dev.quorate.cli.backup.Pace;
+import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;

@@ -1,10 +1,10 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.backup.RotatingConnection;
-import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.TypeName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,15 +1,14 @@
 package dev.quorate.cli.bulk;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.backup.Pace;
-import dev.quorate.cli.backup.RotatingConnection;
-import dev.quorate.cli.bucket.BucketChanges;
-import dev.quorate.cli.bucket.CopyTarget;
 import dev.quorate.cli.bulk.Tally.Outcome;
-import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.Pace;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.rows.FileOptions;
 import dev.quorate.cli.rows.FileSource;

@@ -1,10 +1,9 @@
 package dev.quorate.cli.bulk;
 
-import dev.quorate.cli.bucket.CopyTarget;
-import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.Topology;

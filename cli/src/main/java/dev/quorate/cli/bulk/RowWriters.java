@@ -1,7 +1,7 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.backup.RotatingConnection;
+import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.util.ArrayList;

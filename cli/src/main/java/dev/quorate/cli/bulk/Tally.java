@@ -1,7 +1,7 @@
 package dev.quorate.cli.bulk;
 
-import dev.quorate.cli.key.Key;
 import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.terminal.Key;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;

@@ -1,6 +1,7 @@
 package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.NodeClock;
 import java.util.Locale;
 
@@ -18,7 +19,7 @@ public final class ClockReport {
         return sign
                 + (amount < 60_000
                         ? String.format(Locale.ROOT, "%.1f s", amount / 1e3)
-                        : ClusterChanges.duration(amount));
+                        : Quantities.duration(amount));
     }
 
     public static void addTo(JsonObject json, NodeClock clock) {

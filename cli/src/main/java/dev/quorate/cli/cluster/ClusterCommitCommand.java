@@ -2,9 +2,11 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.CommitPlanResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import java.time.Duration;
@@ -62,7 +64,7 @@ public final class ClusterCommitCommand extends KvctlCommand {
             if (wait) {
                 MoveProgress progress = new MoveProgress(options());
                 progress.await(admin, patience);
-                say("done after " + ClusterChanges.duration(progress.took().toMillis()));
+                say("done after " + Quantities.duration(progress.took().toMillis()));
                 json.addProperty("millis", progress.took().toMillis());
             } else if (committed.getMoves() > 0) {
                 say("next: kvctl cluster transfers --watch");

@@ -2,9 +2,11 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.Move;
@@ -68,7 +70,7 @@ public final class ClusterPlanCommand extends KvctlCommand {
             nodes.row(
                     node.getId(),
                     ClusterChanges.words(node.getStatusAfter()),
-                    ClusterChanges.decimal(node.getWeight()),
+                    Quantities.decimal(node.getWeight()),
                     node.getSlotsBefore(),
                     node.getSlotsAfter(),
                     node.getSlotsDue(),
@@ -103,7 +105,7 @@ public final class ClusterPlanCommand extends KvctlCommand {
     }
 
     private static String bytes(GetPlanResponse plan, long bytes) {
-        return plan.getBytesPerSlot() == 0 ? "?" : ClusterChanges.bytes(bytes);
+        return plan.getBytesPerSlot() == 0 ? "?" : Quantities.bytes(bytes);
     }
 
     private static JsonObject json(GetPlanResponse plan) {

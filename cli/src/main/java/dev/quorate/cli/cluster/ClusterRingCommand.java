@@ -2,9 +2,11 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetRingRequest;
@@ -87,7 +89,7 @@ public final class ClusterRingCommand extends KvctlCommand {
                 table.row(
                         member.getId(),
                         ClusterChanges.words(member.getStatus()),
-                        ClusterChanges.decimal(member.getWeight()),
+                        Quantities.decimal(member.getWeight()),
                         member.getSlots(),
                         member.getLedSlots(),
                         String.format(Locale.ROOT, "%.1f%%", claims == 0 ? 0 : 100.0 * member.getSlots() / claims),

@@ -3,11 +3,14 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
@@ -410,6 +413,6 @@ public final class ClusterStatusCommand extends KvctlCommand {
     }
 
     private static String uptime(GetNodeStatusResponse status) {
-        return ClusterChanges.duration(status.getUptime().getSeconds() * 1000);
+        return Quantities.duration(status.getUptime().getSeconds() * 1000);
     }
 }

@@ -2,11 +2,13 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.ByteRate;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.LimitTransfersRequest;
 import dev.quorate.proto.admin.v1.LimitTransfersResponse;
 import dev.quorate.proto.admin.v1.Member;
@@ -53,7 +55,7 @@ public final class ClusterThrottleCommand extends KvctlCommand {
                 }
             }
         }
-        limits.forEach((node, limit) -> say(node + " sends at most " + ClusterChanges.bytes(limit) + "/s"));
+        limits.forEach((node, limit) -> say(node + " sends at most " + Quantities.bytes(limit) + "/s"));
         silent.forEach((node, problem) -> say(node + " did not confirm the limit: " + problem));
         if (options().json()) {
             JsonObject json = new JsonObject();

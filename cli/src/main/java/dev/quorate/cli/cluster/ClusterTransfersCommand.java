@@ -2,9 +2,11 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.ListTransfersResponse.Transfer;
 import dev.quorate.proto.admin.v1.Move;
@@ -88,7 +90,7 @@ public final class ClusterTransfersCommand extends KvctlCommand {
                 move.getTo(),
                 transfer.getState().isEmpty() ? "QUEUED" : transfer.getState(),
                 transfer.getRecords(),
-                ClusterChanges.bytes(transfer.getBytes()),
+                Quantities.bytes(transfer.getBytes()),
                 transfer.getRecordsLeft() < 0 ? "?" : transfer.getRecordsLeft(),
                 transfer.getProblem().isEmpty() ? "-" : transfer.getProblem());
     }

@@ -1,6 +1,7 @@
 package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.GetClusterResponse;

@@ -3,6 +3,7 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;

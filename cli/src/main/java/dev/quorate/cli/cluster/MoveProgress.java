@@ -1,10 +1,12 @@
 package dev.quorate.cli.cluster;
 
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
@@ -87,7 +89,7 @@ public final class MoveProgress {
             text += ", switching to the new replicas";
         } else if (left > 0 && done > 0) {
             long tookMillis = (System.nanoTime() - beganNanos) / 1_000_000;
-            text += ", about " + ClusterChanges.duration(tookMillis * left / done) + " left";
+            text += ", about " + Quantities.duration(tookMillis * left / done) + " left";
         } else if (left == 0 && !leaving.isEmpty()) {
             text += ", waiting for " + String.join(", ", leaving) + " to leave";
         }

@@ -2,6 +2,7 @@ package dev.quorate.cli.cluster;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Quantities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -187,7 +188,7 @@ final class SettingsSection {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(LARGEST_FILE_BYTES);
             if (in.read() >= 0) {
-                throw invalid(file + " is larger than " + ClusterChanges.bytes(LARGEST_FILE_BYTES));
+                throw invalid(file + " is larger than " + Quantities.bytes(LARGEST_FILE_BYTES));
             }
             return ByteString.copyFrom(bytes);
         } catch (NoSuchFileException missing) {

@@ -2,6 +2,7 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;

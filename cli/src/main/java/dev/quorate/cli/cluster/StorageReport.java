@@ -2,6 +2,7 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.StorageProgress;
@@ -16,13 +17,13 @@ public record StorageReport(GetNodeStatusResponse status) {
 
     /** The column DATA. */
     public String data() {
-        return ClusterChanges.bytes(liveBytes());
+        return Quantities.bytes(liveBytes());
     }
 
     /** The column DISK. */
     public String disk() {
         return status.hasDiskUsage()
-                ? ClusterChanges.bytes(status.getDiskUsage().getInUseBytes())
+                ? Quantities.bytes(status.getDiskUsage().getInUseBytes())
                 : "-";
     }
 
@@ -61,7 +62,7 @@ public record StorageReport(GetNodeStatusResponse status) {
         long total = progress.getTotalBytes();
         String done = total == 0
                 ? "starting"
-                : Math.min(99, 100 * progress.getDoneBytes() / total) + " % of " + ClusterChanges.bytes(total);
+                : Math.min(99, 100 * progress.getDoneBytes() / total) + " % of " + Quantities.bytes(total);
         return progress.getWaitsFor().isEmpty() ? done : done + ", waiting: " + progress.getWaitsFor();
     }
 

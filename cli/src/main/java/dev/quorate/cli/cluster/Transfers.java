@@ -1,6 +1,7 @@
 package dev.quorate.cli.cluster;
 
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.ListTransfersRequest;
 import dev.quorate.proto.admin.v1.ListTransfersResponse;

@@ -2,8 +2,8 @@ package dev.quorate.cli.dev;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;

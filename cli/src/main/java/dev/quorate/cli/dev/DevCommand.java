@@ -2,9 +2,9 @@ package dev.quorate.cli.dev;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.MoveProgress;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;

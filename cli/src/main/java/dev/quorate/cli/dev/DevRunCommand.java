@@ -1,9 +1,9 @@
 package dev.quorate.cli.dev;
 
 import dev.quorate.cli.bucket.BucketSpec;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.program.Invocation;

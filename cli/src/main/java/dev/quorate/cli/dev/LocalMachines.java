@@ -1,13 +1,13 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.autoscale.FolderMachines;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
-import dev.quorate.cli.machines.Machines;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  * The processes of a local cluster, as machines of the autoscaler. They start one after the other, so that each node gets the id that its folder is named
  * for. Each change holds the lock of the folder, and leaves a state that the next controller completes if this one is killed.
  */
-public final class LocalMachines implements Machines {
+public final class LocalMachines implements FolderMachines {
     /** For one node to serve clients. */
     private static final Duration START_PATIENCE = Duration.ofSeconds(60);
 
@@ -52,10 +52,12 @@ public final class LocalMachines implements Machines {
         this.launcher = DevCommand.launcher(terminal);
     }
 
+    @Override
     public boolean exists() {
         return folder.holdsCluster();
     }
 
+    @Override
     public List<Endpoint> endpoints() {
         ClusterFile file = file();
         return Endpoint.of(folder, file, file.nodes());

@@ -9,7 +9,7 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.user.NewToken;
+import dev.quorate.cli.terminal.NewToken;
 import dev.quorate.proto.admin.v1.DeleteUserRequest;
 import dev.quorate.proto.admin.v1.PutUserRequest;
 import dev.quorate.proto.admin.v1.Right;

@@ -1,9 +1,9 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.cluster.ClusterChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.link.LinkChanges;

@@ -1,7 +1,7 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.StorageReport;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;

@@ -1,8 +1,8 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.bucket.BucketChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;

@@ -1,7 +1,7 @@
 package dev.quorate.cli.key;
 
-import dev.quorate.cli.backup.DurableFiles;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.sdk.transport.FeedPosition;
 import java.io.IOException;

@@ -2,12 +2,13 @@ package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkDelete;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
@@ -80,7 +82,7 @@ public final class GetCommand extends KeyCommand {
         try (ClusterConnection cluster = connect()) {
             if (touch != null) {
                 Topology topology = cluster.topology();
-                Lifetimes.requireKept("--touch", touch, topology, bucket());
+                LifetimeCheck.requireKept("--touch", touch, topology, bucket());
                 touchesSet = BucketTypes.of(topology, bucket()) == BucketType.BUCKET_TYPE_SET;
             }
             response = read(cluster, request.build());

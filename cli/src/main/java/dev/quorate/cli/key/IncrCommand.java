@@ -1,10 +1,11 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.IncrementRequest;
 import dev.quorate.proto.kv.v1.IncrementResponse;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package dev.quorate.cli.key;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.RawText;
 import java.util.Base64;
 import picocli.CommandLine.Option;

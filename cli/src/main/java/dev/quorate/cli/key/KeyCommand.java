@@ -7,6 +7,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.proto.kv.v1.BucketType;

@@ -1,11 +1,13 @@
 package dev.quorate.cli.key;
 
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;

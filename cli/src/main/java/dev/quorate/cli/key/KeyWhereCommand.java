@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetPlacementRequest;
 import dev.quorate.proto.admin.v1.GetPlacementResponse;

@@ -1,5 +1,6 @@
 package dev.quorate.cli.key;
 
+import dev.quorate.cli.terminal.Lifetimes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

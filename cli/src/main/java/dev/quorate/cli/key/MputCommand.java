@@ -1,12 +1,15 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
@@ -92,7 +95,7 @@ public final class MputCommand extends KeyCommand {
         }
         try (ClusterConnection cluster = connect()) {
             if (ttl != null) {
-                Lifetimes.requireKept("--ttl", ttl, cluster.topology(), bucket());
+                LifetimeCheck.requireKept("--ttl", ttl, cluster.topology(), bucket());
             }
             write(cluster, keepTtl ? keepExpiries(cluster, items, writing.build()) : items);
         }

@@ -1,9 +1,10 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
@@ -41,7 +42,7 @@ abstract class MutationCommand extends KeyCommand {
         Levels.requireTypes(topology, spec().qualifiedName());
         Duration ttl = ttl();
         if (ttl != null) {
-            Lifetimes.requireKept("--ttl", ttl, topology, bucket());
+            LifetimeCheck.requireKept("--ttl", ttl, topology, bucket());
         }
         return WriteCommand.written(cluster, write);
     }

@@ -2,10 +2,12 @@ package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -112,7 +114,7 @@ public final class PutCommand extends WriteCommand {
                 Levels.requireLifecycle(cluster.topology(), "--if-current");
             }
             if (ttl != null) {
-                Lifetimes.requireKept("--ttl", ttl, cluster.topology(), bucket());
+                LifetimeCheck.requireKept("--ttl", ttl, cluster.topology(), bucket());
             }
             if (expires != null) {
                 Levels.requireExactExpiry(cluster.topology(), "--expires");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.Key;
 import org.jspecify.annotations.Nullable;
 
 /**

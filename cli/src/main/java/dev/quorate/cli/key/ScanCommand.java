@@ -2,12 +2,14 @@ package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.ValueText;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;

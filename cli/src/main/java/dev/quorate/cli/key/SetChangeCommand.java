@@ -5,6 +5,7 @@ import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import java.time.Duration;

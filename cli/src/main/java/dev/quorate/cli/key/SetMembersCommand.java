@@ -2,6 +2,7 @@ package dev.quorate.cli.key;
 
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;

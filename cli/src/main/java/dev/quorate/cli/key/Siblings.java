@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.ValueText;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -7,6 +7,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.PutRequest;

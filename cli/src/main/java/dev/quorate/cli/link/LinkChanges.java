@@ -1,9 +1,9 @@
 package dev.quorate.cli.link;
 
-import dev.quorate.cli.cluster.ClusterChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.AddLinkRequest;

@@ -2,12 +2,13 @@ package dev.quorate.cli.link;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.ClockReport;
-import dev.quorate.cli.cluster.ClusterChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
-import dev.quorate.cli.key.Key;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.Link;
 import java.util.ArrayList;
@@ -62,11 +63,11 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
                     link.state(),
                     lag(link.lagMillis()),
                     keys(link.waitingKeys()),
-                    ClusterChanges.bytes(link.sentBytesPerSecond()) + "/s",
+                    Quantities.bytes(link.sentBytesPerSecond()) + "/s",
                     roundTrip.isPresent() ? roundTrip.getAsLong() + " ms" : "-",
                     link.up() && link.comparing()
                             ? "now, " + link.comparedPercent() + " %"
-                            : compared.isPresent() ? ClusterChanges.duration(compared.getAsLong()) + " ago" : "-",
+                            : compared.isPresent() ? Quantities.duration(compared.getAsLong()) + " ago" : "-",
                     compared.isPresent() ? keys(link.differedKeys()) : "-");
         }
         List<String> notes = notes();
@@ -121,7 +122,7 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
     }
 
     private static String lag(long millis) {
-        return millis < 60_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : ClusterChanges.duration(millis);
+        return millis < 60_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : Quantities.duration(millis);
     }
 
     private static String keys(long keys) {

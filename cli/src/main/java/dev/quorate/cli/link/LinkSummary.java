@@ -1,8 +1,8 @@
 package dev.quorate.cli.link;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.key.Key;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.LinkState;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.quorate.cli.node;
 
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.Member;
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package dev.quorate.cli.node;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.StorageReport;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.Member;
@@ -66,7 +66,7 @@ public final class NodeStatusCommand extends KvctlCommand {
     }
 
     private static void addRow(Table table, String node, StorageReport storage) {
-        String free = ClusterChanges.bytes(storage.status().getDiskFreeBytes());
+        String free = Quantities.bytes(storage.status().getDiskFreeBytes());
         if (!storage.status().hasDiskUsage()) {
             table.row(node, storage.data(), "-", "-", "-", "-", free, "-");
             return;
@@ -76,9 +76,9 @@ public final class NodeStatusCommand extends KvctlCommand {
         table.row(
                 node,
                 storage.data(),
-                ClusterChanges.bytes(Math.max(0, garbage)),
-                ClusterChanges.bytes(usage.getLogBytes()),
-                ClusterChanges.bytes(usage.getSpareBytes()),
+                Quantities.bytes(Math.max(0, garbage)),
+                Quantities.bytes(usage.getLogBytes()),
+                Quantities.bytes(usage.getSpareBytes()),
                 storage.disk(),
                 free,
                 usage.getRuns());

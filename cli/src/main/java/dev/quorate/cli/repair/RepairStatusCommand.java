@@ -2,15 +2,16 @@ package dev.quorate.cli.repair;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.ClusterChanges;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.link.LinkSummary;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
@@ -127,7 +128,7 @@ public final class RepairStatusCommand extends KvctlCommand {
 
     /** Rounded down. */
     private static String duration(long millis) {
-        return ClusterChanges.duration(millis - millis % 1000);
+        return Quantities.duration(millis - millis % 1000);
     }
 
     private static JsonObject json(GetRepairStatusResponse status, List<Link> links) {

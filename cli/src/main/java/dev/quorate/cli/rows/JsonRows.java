@@ -2,7 +2,7 @@ package dev.quorate.cli.rows;
 
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.time.Clock;
 import java.time.Instant;

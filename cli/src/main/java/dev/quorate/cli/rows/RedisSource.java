@@ -1,11 +1,11 @@
 package dev.quorate.cli.rows;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.key.Batches;
-import dev.quorate.cli.key.Key;
+import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.RawText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

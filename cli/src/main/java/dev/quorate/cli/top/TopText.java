@@ -2,7 +2,7 @@ package dev.quorate.cli.top;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
-import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.LinkLoad;
@@ -78,7 +78,7 @@ final class TopText {
                         rate(load.getErrorsPerSecond()),
                         format("%,d", hints(load)),
                         moves,
-                        ClusterChanges.bytes(load.getDataBytes()),
+                        Quantities.bytes(load.getDataBytes()),
                         disk(load, wide),
                         load.hasFitness() ? load.getFitness().getSharePercent() + " %" : "-",
                         plain(node.getNote()));
@@ -106,7 +106,7 @@ final class TopText {
         String full = format("%.0f %%", 100 * load.getDiskUsed());
         return !wide || load.getDiskInUseBytes() == 0
                 ? full
-                : ClusterChanges.bytes(load.getDiskInUseBytes()) + ", " + full + " full";
+                : Quantities.bytes(load.getDiskInUseBytes()) + ", " + full + " full";
     }
 
     private static String lines(Problem problem) {

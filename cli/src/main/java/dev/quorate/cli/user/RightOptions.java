@@ -1,7 +1,7 @@
 package dev.quorate.cli.user;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.proto.admin.v1.Right;

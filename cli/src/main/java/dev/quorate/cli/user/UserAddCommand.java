@@ -4,6 +4,7 @@ import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.NewFile;
+import dev.quorate.cli.terminal.NewToken;
 import dev.quorate.proto.admin.v1.CreateUserRequest;
 import dev.quorate.proto.admin.v1.CreateUserResponse;
 import dev.quorate.proto.admin.v1.User;

@@ -1,14 +1,15 @@
 package dev.quorate.cli.user;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.NewFile;
+import dev.quorate.cli.terminal.NewToken;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc.UserServiceBlockingStub;

@@ -1,8 +1,8 @@
 package dev.quorate.cli.user;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.link.LinkReport;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;

@@ -4,6 +4,7 @@ import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.NewFile;
+import dev.quorate.cli.terminal.NewToken;
 import dev.quorate.proto.admin.v1.AddTokenRequest;
 import dev.quorate.proto.admin.v1.AddTokenResponse;
 import dev.quorate.proto.admin.v1.RevokeTokenRequest;

@@ -1,19 +1,20 @@
-package dev.quorate.cli.bucket;
+package dev.quorate.cli.bulk;
 
-import static dev.quorate.cli.key.Lifetimes.endSeconds;
+import static dev.quorate.cli.terminal.Lifetimes.endSeconds;
 
 import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.connect.Pipelined;
-import dev.quorate.cli.key.Batches;
-import dev.quorate.cli.key.Key;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;

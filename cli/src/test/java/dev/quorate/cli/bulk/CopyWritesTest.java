@@ -1,9 +1,10 @@
-package dev.quorate.cli.bucket;
+package dev.quorate.cli.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.WriteOptions;

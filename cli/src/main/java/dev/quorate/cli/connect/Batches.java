@@ -1,4 +1,4 @@
-package dev.quorate.cli.key;
+package dev.quorate.cli.connect;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ public final class Batches {
     private Batches() {}
 
     /** Also begins a new batch where a key repeats: writes of one request take effect in any order, and the later one is to win. */
-    static <T> List<List<T>> withDistinctKeys(List<T> items, Function<T, ?> key, ToIntFunction<T> size) {
+    public static <T> List<List<T>> withDistinctKeys(List<T> items, Function<T, ?> key, ToIntFunction<T> size) {
         List<List<T>> batches = new ArrayList<>();
         Set<Object> keys = new HashSet<>();
         int start = 0;

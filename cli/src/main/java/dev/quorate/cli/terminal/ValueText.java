@@ -1,4 +1,4 @@
-package dev.quorate.cli.key;
+package dev.quorate.cli.terminal;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /** Values as text: for tables and JSON. */
-final class ValueText {
+public final class ValueText {
     private static final int LONGEST_CELL = 60;
     private static final int LONGEST_BINARY_CELL = 24;
 
@@ -15,7 +15,7 @@ final class ValueText {
     private ValueText() {}
 
     /** All bytes, without tabs or line breaks: the text if it is printable, else base64 and a mark that no such text ends with. */
-    static String whole(ByteString value) {
+    public static String whole(ByteString value) {
         if (printable(value)) {
             String text = value.toStringUtf8();
             if (!text.endsWith(BASE64_MARK)) {
@@ -26,7 +26,7 @@ final class ValueText {
     }
 
     /** One line for a table; long and binary values are cut short. */
-    static String cell(ByteString value) {
+    public static String cell(ByteString value) {
         if (value.isEmpty()) {
             return "(empty)";
         }
@@ -44,7 +44,7 @@ final class ValueText {
     }
 
     /** Always adds base64, and also the text if the bytes are UTF-8. */
-    static void addTo(JsonObject json, ByteString value) {
+    public static void addTo(JsonObject json, ByteString value) {
         if (value.isValidUtf8()) {
             json.addProperty("value", value.toStringUtf8());
         }

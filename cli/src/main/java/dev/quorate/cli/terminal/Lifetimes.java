@@ -1,14 +1,9 @@
-package dev.quorate.cli.key;
+package dev.quorate.cli.terminal;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
-import dev.quorate.cli.cluster.Levels;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurationConverter;
-import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Sibling;
-import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Instant;
 import java.util.Comparator;
@@ -32,25 +27,12 @@ public final class Lifetimes {
         return Duration.newBuilder().setSeconds(lifetime.toSeconds()).build();
     }
 
-    /** The life of a value, which may have milliseconds. Check it with {@link #requireKept} before it is sent. */
-    static Duration ofValue(java.time.Duration lifetime) {
+    /** The life of a value, which may have milliseconds. The caller must check that the bucket keeps them. */
+    public static Duration ofValue(java.time.Duration lifetime) {
         return Duration.newBuilder()
                 .setSeconds(lifetime.toSeconds())
                 .setNanos(lifetime.toNanosPart())
                 .build();
-    }
-
-    /** Refuses a life that the cluster would ignore, or would round up to seconds. */
-    static void requireKept(String option, java.time.Duration lifetime, Topology topology, String bucket) {
-        if (lifetime.toNanosPart() != 0) {
-            if (BucketTypes.of(topology, bucket) != BucketType.BUCKET_TYPE_LINEARIZABLE) {
-                throw CommandFailure.usage(
-                        option + " must be whole seconds from 1s to 3650d, not " + DurationConverter.text(lifetime)
-                                + ", unless the bucket is linearizable; nothing was written");
-            }
-            Levels.requireExactExpiry(topology, option + " with milliseconds");
-        }
-        Levels.requireLifecycle(topology, option);
     }
 
     /** Gives a put the expiry of the value that lives longest. Without a value among the siblings, the options stay as they are. */

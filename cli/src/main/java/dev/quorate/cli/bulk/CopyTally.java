@@ -1,8 +1,8 @@
-package dev.quorate.cli.bucket;
+package dev.quorate.cli.bulk;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.key.Key;
+import dev.quorate.cli.terminal.Key;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -79,7 +79,7 @@ public final class CopyTally {
         messages.accept("failed: " + new Key(key) + ": " + why);
     }
 
-    boolean hasDifferent() {
+    public boolean hasDifferent() {
         return different > 0;
     }
 

@@ -1,9 +1,5 @@
-package dev.quorate.cli.bucket;
+package dev.quorate.cli.connect;
 
-import dev.quorate.cli.cluster.Levels;
-import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -47,11 +43,11 @@ public final class BucketChanges {
                 .getBucketsList();
     }
 
-    static Bucket named(AdminConnection admin, String name) {
+    public static Bucket named(AdminConnection admin, String name) {
         return named(list(admin), name);
     }
 
-    static Bucket named(List<Bucket> buckets, String name) {
+    public static Bucket named(List<Bucket> buckets, String name) {
         return buckets.stream()
                 .filter(bucket -> bucket.getName().equals(name))
                 .findFirst()
@@ -62,7 +58,7 @@ public final class BucketChanges {
     }
 
     /** The names of the linked clusters, which get no change of a bucket. */
-    static List<String> links(AdminConnection admin) {
+    public static List<String> links(AdminConnection admin) {
         return admin.call(Stubs::listLinks).getLinksList().stream()
                 .map(Link::getName)
                 .toList();
@@ -111,7 +107,7 @@ public final class BucketChanges {
     }
 
     /** Only this one, and not another that has got its name since. */
-    static void drop(AdminConnection admin, Bucket bucket) {
+    public static void drop(AdminConnection admin, Bucket bucket) {
         DropBucketRequest request = DropBucketRequest.newBuilder()
                 .setName(bucket.getName())
                 .setId(bucket.getId())

@@ -1,6 +1,5 @@
-package dev.quorate.cli.cluster;
+package dev.quorate.cli.connect;
 
-import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
@@ -16,13 +15,13 @@ public final class Levels {
     private static final int LINKS = 2;
 
     /** Collection of tombstones, expiry, buckets at run time, conditional writes and scans. */
-    static final int LIFECYCLE = 3;
+    public static final int LIFECYCLE = 3;
 
     /** Users, required TLS, and disks that are known by their uuid. */
-    static final int USERS = 4;
+    public static final int USERS = 4;
 
     /** Autoscaling. */
-    static final int SCALING = 5;
+    public static final int SCALING = 5;
 
     private static final int GROWTH = 6;
     /** Bucket types, and raising the replicas. */
@@ -32,14 +31,14 @@ public final class Levels {
     private static final int CATALOGS = 6;
 
     /** Sorted runs, and the change feed. */
-    static final int RUNS_AND_CHANGES = 7;
+    public static final int RUNS_AND_CHANGES = 7;
 
     /** Expiries with milliseconds, a time of expiry for a put, and an expiry for a number that has none. */
     private static final int EXACT_EXPIRY = 8;
 
     private Levels() {}
 
-    static int of(GetClusterResponse cluster) {
+    public static int of(GetClusterResponse cluster) {
         return Math.max(1, cluster.getLevel());
     }
 
@@ -63,7 +62,7 @@ public final class Levels {
     }
 
     /** As {@link #requireLifecycle}. */
-    static void requireGrowth(Topology topology) {
+    public static void requireGrowth(Topology topology) {
         require(GROWTH, topology, "raising the replicas");
     }
 
@@ -158,7 +157,7 @@ public final class Levels {
     }
 
     /** What is left to do of an upgrade; empty if no member supports a higher level. */
-    static Optional<String> reminder(int level, List<Member> members) {
+    public static Optional<String> reminder(int level, List<Member> members) {
         int highest = members.stream().mapToInt(Member::getLevel).max().orElse(0);
         if (highest <= level) {
             return Optional.empty();

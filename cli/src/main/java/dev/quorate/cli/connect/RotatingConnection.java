@@ -1,8 +1,6 @@
-package dev.quorate.cli.backup;
+package dev.quorate.cli.connect;
 
-import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
-import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;

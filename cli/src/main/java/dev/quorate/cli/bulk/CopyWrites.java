@@ -1,7 +1,8 @@
-package dev.quorate.cli.bucket;
+package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.terminal.Lifetimes;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetResponse;

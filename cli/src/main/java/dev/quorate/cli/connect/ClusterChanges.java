@@ -1,9 +1,8 @@
-package dev.quorate.cli.cluster;
+package dev.quorate.cli.connect;
 
-import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.ClearPlanRequest;
 import dev.quorate.proto.admin.v1.CommitPlanRequest;
 import dev.quorate.proto.admin.v1.CommitPlanResponse;
@@ -92,14 +91,14 @@ public final class ClusterChanges {
                 + (plan.getMovesCount() == 1 ? " move" : " moves") + " (fewest possible " + plan.getFewestMoves() + ")"
                 + (plan.getPinnedCount() == 0 ? "" : ", " + plan.getPinnedCount() + " in progress continue")
                 + (plan.getDroppedCount() == 0 ? "" : ", " + plan.getDroppedCount() + " are cancelled")
-                + (plan.getBytesPerSlot() == 0 ? "" : ", " + bytes(plan.getBytes()))
-                + (plan.getMillis() < 0 || plan.getBytesPerSlot() == 0 ? "" : ", about " + duration(plan.getMillis()))
+                + (plan.getBytesPerSlot() == 0 ? "" : ", " + Quantities.bytes(plan.getBytes()))
+                + (plan.getMillis() < 0 || plan.getBytesPerSlot() == 0 ? "" : ", about " + Quantities.duration(plan.getMillis()))
                 + "; largest imbalance " + percent(imbalance(plan, false)) + " now, "
                 + percent(imbalance(plan, true)) + " afterwards";
     }
 
     /** The largest difference between the slots of a node and those due to it, as a share of those due. */
-    static double imbalance(GetPlanResponse plan, boolean after) {
+    public static double imbalance(GetPlanResponse plan, boolean after) {
         double worst = 0;
         for (GetPlanResponse.Node node : plan.getNodesList()) {
             if (node.getSlotsDue() > 0) {
@@ -115,7 +114,7 @@ public final class ClusterChanges {
     }
 
     /** One line about a staged change. */
-    static String words(StagedChange change) {
+    public static String words(StagedChange change) {
         return change.getNode() + " "
                 + switch (change.getChangeCase()) {
                     case JOIN -> "joins";
@@ -126,7 +125,7 @@ public final class ClusterChanges {
                                         ? "all other nodes"
                                         : change.getReplace().getBy())
                                 + (change.getReplace().getUnsafe() ? ", unsafely" : "");
-                    case WEIGHT -> "gets weight " + decimal(change.getWeight().getWeight());
+                    case WEIGHT -> "gets weight " + Quantities.decimal(change.getWeight().getWeight());
                     case RELABEL -> "gets " + labels(change.getRelabel());
                     case CHANGE_NOT_SET -> "changes in a way that this kvctl does not know";
                 };
@@ -150,7 +149,7 @@ public final class ClusterChanges {
     }
 
     /** The name of the status in the API, without its prefix. */
-    static String words(MemberStatus status) {
+    public static String words(MemberStatus status) {
         String name = status.name();
         return status == MemberStatus.MEMBER_STATUS_UNSPECIFIED || !name.startsWith(STATUS_PREFIX)
                 ? "NORMAL"
@@ -171,38 +170,9 @@ public final class ClusterChanges {
     }
 
     /** The ring version for display: {@code 17}, or {@code 1.17} after a recovery. */
-    static String ring(long version) {
+    public static String ring(long version) {
         long generation = version >>> 48;
         long epoch = version & (1L << 48) - 1;
         return generation == 0 ? Long.toString(epoch) : generation + "." + epoch;
-    }
-
-    static String decimal(double number) {
-        String text = String.format(Locale.ROOT, "%.3f", number);
-        return text.replaceFirst("\\.?0+$", "");
-    }
-
-    public static String bytes(long bytes) {
-        if (bytes < 1 << 10) {
-            return bytes + " B";
-        }
-        double scaled = bytes;
-        String unit = "B";
-        for (String larger : new String[] {"KiB", "MiB", "GiB", "TiB"}) {
-            if (scaled < 1024) {
-                break;
-            }
-            scaled /= 1024;
-            unit = larger;
-        }
-        return String.format(Locale.ROOT, scaled < 10 ? "%.1f %s" : "%.0f %s", scaled, unit);
-    }
-
-    /** {@code 42s}, {@code 3m10s}, {@code 2h5m}. */
-    public static String duration(long millis) {
-        long seconds = (millis + 999) / 1000;
-        return seconds >= 3600
-                ? seconds / 3600 + "h" + seconds % 3600 / 60 + "m"
-                : seconds >= 60 ? seconds / 60 + "m" + seconds % 60 + "s" : seconds + "s";
     }
 }

@@ -1,6 +1,5 @@
-package dev.quorate.cli.bucket;
+package dev.quorate.cli.terminal;
 
-import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.kv.v1.BucketType;
 
 /** The type of a bucket, named as on the command line. */

@@ -1,8 +1,7 @@
-package dev.quorate.cli.key;
+package dev.quorate.cli.terminal;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.terminal.ShellWord;
 import java.util.Base64;
 
 /** A key, and how it is written for people and for programs. */
@@ -20,7 +19,7 @@ public record Key(ByteString bytes) {
     }
 
     /** What a shell has to be given for this key. */
-    String argument() {
+    public String argument() {
         if (!ValueText.printable(bytes) || bytes.startsWith(DASH)) {
             return "--key-as base64 " + base64();
         }

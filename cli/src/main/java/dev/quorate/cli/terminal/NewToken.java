@@ -1,4 +1,4 @@
-package dev.quorate.cli.user;
+package dev.quorate.cli.terminal;
 
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;

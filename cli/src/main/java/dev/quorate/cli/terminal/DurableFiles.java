@@ -1,4 +1,4 @@
-package dev.quorate.cli.backup;
+package dev.quorate.cli.terminal;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -18,11 +18,11 @@ import java.util.Set;
 
 /** Files that only their owner can read, and that are complete or absent after a crash. */
 public final class DurableFiles {
-    static final String TEMPORARY = ".tmp";
+    public static final String TEMPORARY = ".tmp";
 
     private DurableFiles() {}
 
-    static void createFolder(Path folder) throws IOException {
+    public static void createFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Path parent = Objects.requireNonNull(folder.toAbsolutePath().getParent(), "the root exists");
             Files.createDirectories(parent);
@@ -32,7 +32,7 @@ public final class DurableFiles {
     }
 
     /** Opens the file that {@link #publish} gives the name of the target. */
-    static FileChannel begin(Path target) throws IOException {
+    public static FileChannel begin(Path target) throws IOException {
         Files.deleteIfExists(temporary(target));
         return FileChannel.open(
                 temporary(target),
@@ -40,7 +40,7 @@ public final class DurableFiles {
                 mode(target, "rw-------"));
     }
 
-    static void publish(FileChannel written, Path target) throws IOException {
+    public static void publish(FileChannel written, Path target) throws IOException {
         written.force(true);
         written.close();
         Files.move(temporary(target), target, StandardCopyOption.ATOMIC_MOVE);
@@ -65,7 +65,7 @@ public final class DurableFiles {
         }
     }
 
-    static Path temporary(Path target) {
+    public static Path temporary(Path target) {
         return target.resolveSibling(target.getFileName() + TEMPORARY);
     }
 

@@ -1,11 +1,11 @@
-package dev.quorate.cli.backup;
+package dev.quorate.cli.connect;
 
 import dev.quorate.cli.terminal.ByteRate;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Quantities;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -38,7 +38,7 @@ public final class Pace {
     private final AtomicLong repeated = new AtomicLong();
 
     /** A request, which is safe to repeat. */
-    interface Request<T> {
+    public interface Request<T> {
         T send() throws InterruptedException;
     }
 
@@ -50,18 +50,20 @@ public final class Pace {
         return pace;
     }
 
-    /** Checks the options. */
-    Workers workers(Consumer<String> messages) {
-        CommandFailure.require(
-                parallel >= 1 && parallel <= HashRange.COUNT,
-                "--parallel must be 1 to " + HashRange.COUNT + ", not " + parallel);
+    /**
+     * Checks the options.
+     *
+     * @return how many requests may run at the same time
+     */
+    public int threads(int most) {
+        CommandFailure.require(parallel >= 1 && parallel <= most, "--parallel must be 1 to " + most + ", not " + parallel);
         CommandFailure.require(retries >= 0, "--retries must not be negative");
         bytesPerSecond = limit == null ? 0 : ByteRate.parse(limit, "50MiB");
-        return new Workers(parallel, messages);
+        return parallel;
     }
 
     /** Waits as long as these bytes take at the limit, after those of the other threads. */
-    void spend(long bytes) throws InterruptedException {
+    public void spend(long bytes) throws InterruptedException {
         if (bytesPerSecond > 0) {
             TimeUnit.NANOSECONDS.sleep(reserve(bytes) - System.nanoTime());
         }
@@ -75,7 +77,7 @@ public final class Pace {
         return paidUntilNanos;
     }
 
-    <T> T patiently(Request<T> request) throws InterruptedException {
+    public <T> T patiently(Request<T> request) throws InterruptedException {
         long pauseMillis = FIRST_PAUSE_MILLIS;
         for (int retry = 0; ; retry++) {
             try {
@@ -97,6 +99,6 @@ public final class Pace {
 
     /** For the end of a line of progress. */
     public String remark() {
-        return repeated.get() == 0 ? "" : "; " + Backup.count(repeated.get(), "request") + " repeated";
+        return repeated.get() == 0 ? "" : "; " + Quantities.count(repeated.get(), "request") + " repeated";
     }
 }
