@@ -1,6 +1,5 @@
 package dev.quorate.cli;
 
-import dev.LocalMachines;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.autoscale.AutoscaleRunCommand;
 import dev.quorate.cli.backup.BackupGroup;
@@ -13,6 +12,7 @@ import dev.quorate.cli.cluster.PingCommand;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.NetworkThread;
 import dev.quorate.cli.dev.DevGroup;
+import dev.quorate.cli.dev.LocalMachines;
 import dev.quorate.cli.hints.HintsGroup;
 import dev.quorate.cli.key.DelCommand;
 import dev.quorate.cli.key.GetCommand;
