@@ -9,12 +9,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes rows of the items of a full export in DynamoDB JSON, in which each attribute is an object that names its type: {@code {"N": "17"}}. */
+/**
+ * Makes rows of the items of a full export in DynamoDB JSON, in which each attribute is an object that names its type: {@code {"N": "17"}}. As in DynamoDB,
+ * names that differ in letter case are different attributes.
+ */
 final class DynamoRows implements JsonLines.Mapping {
-    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
     /** DynamoDB never deletes an item whose TTL is further in the past. */
     private static final Duration OLDEST_TTL = Duration.ofDays(5 * 365 + 1);
 
@@ -84,9 +85,9 @@ final class DynamoRows implements JsonLines.Mapping {
             sink.warn(origin, "items do not expire unless you name the table's TTL attribute with --ttl-attribute");
             return null;
         }
-        JsonValue attribute = attributes.get(name);
+        JsonValue attribute = attributes.exactly(name);
         String number = attribute == null ? "" : typed(attribute).text("N");
-        if (NUMBER.matcher(number).matches()) {
+        if (JsonNumbers.isNumber(number)) {
             double seconds = Math.ceil(Double.parseDouble(number));
             double left = seconds - (double) clock.instant().getEpochSecond();
             if (left >= (double) -OLDEST_TTL.toSeconds() && left <= (double) LONGEST_LIFE.toSeconds()) {
@@ -98,19 +99,28 @@ final class DynamoRows implements JsonLines.Mapping {
                     origin,
                     "items get no expiry if '" + name + "' is "
                             + (attribute == null
-                                    ? "missing"
+                                    ? "missing" + otherSpelling(attributes, name)
                                     : "no number, over five years ago or over 3650 days ahead"));
         }
         return null;
     }
 
     private static JsonValue.Members required(JsonValue.Members attributes, String name) throws BadRowException {
-        JsonValue attribute = attributes.get(name);
+        JsonValue attribute = attributes.exactly(name);
         if (attribute == null) {
             throw new BadRowException("the item has no attribute '" + name + "', only "
-                    + BadRowException.quote(String.join(", ", attributes.names())));
+                    + BadRowException.quote(String.join(", ", attributes.names())) + otherSpelling(attributes, name));
         }
         return typed(attribute);
+    }
+
+    /** For the end of a message about a missing attribute; empty if no name resembles it. */
+    private static String otherSpelling(JsonValue.Members attributes, String name) {
+        return attributes.names().stream()
+                .filter(written -> !written.equals(name) && Names.matches(written, name))
+                .findFirst()
+                .map(written -> "; in DynamoDB, " + BadRowException.quote(written) + " is another attribute")
+                .orElse("");
     }
 
     private static JsonValue.Members typed(JsonValue attribute) throws BadRowException {
@@ -158,7 +168,7 @@ final class DynamoRows implements JsonLines.Mapping {
     }
 
     private static JsonValue number(JsonValue digits) throws BadRowException {
-        if (!NUMBER.matcher(digits.text()).matches()) {
+        if (!JsonNumbers.isNumber(digits.text())) {
             throw new BadRowException(
                     BadRowException.quote(digits.text()) + " is no number in JSON; --keep-types stores it as it is");
         }

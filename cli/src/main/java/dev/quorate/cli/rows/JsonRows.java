@@ -8,8 +8,6 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Makes rows of the objects that {@code export} and {@code scan -o json} write, and of other objects with a key and a value. */
@@ -22,7 +20,7 @@ final class JsonRows implements JsonLines.Mapping {
     /** In an application's own objects, names such as "bucket" mean something else. */
     private final boolean ownFormat;
 
-    private final Set<String> known = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final List<String> known = new ArrayList<>();
 
     JsonRows(FileOptions options, Clock clock, RowSink sink) {
         this.options = options;
@@ -52,6 +50,10 @@ final class JsonRows implements JsonLines.Mapping {
         JsonValue.Members fields = JsonValue.parseObject(json);
         ByteString key = key(fields);
         Instant expiry = expiry(fields);
+        if (expiry != null) {
+            warnOfOtherSpelling(origin, fields, ttlName);
+            warnOfOtherSpelling(origin, fields, expiresName);
+        }
         if (options.rowAsJson) {
             options.warnOfUnchosenExpiry(origin, expiry, sink);
             warnIfMissing(origin, fields, options.ttl);
@@ -62,11 +64,31 @@ final class JsonRows implements JsonLines.Mapping {
                 ? new Row(origin, fields.text("bucket"), type(fields), key, values(fields, expiry))
                 : Row.of(origin, key, value(fields), expiry);
         for (String name : fields.names()) {
-            if (!known.contains(name.strip())) {
+            if (!isRead(name, fields)) {
                 sink.warn(origin, "the field " + BadRowException.quote(name) + " is not imported");
             }
         }
         return row;
+    }
+
+    /** Of several spellings of a known name, only the exact one is read. */
+    private boolean isRead(String name, JsonValue.Members fields) {
+        return known.contains(name)
+                || known.stream()
+                        .anyMatch(wanted ->
+                                Names.matches(name, wanted) && !fields.names().contains(wanted));
+    }
+
+    /** The rows of one file may use two such names for different things, and a wrong expiry deletes the key. */
+    private void warnOfOtherSpelling(Row.Origin origin, JsonValue.Members fields, String expiryName)
+            throws BadRowException {
+        int index = Names.indexOf(fields.names(), expiryName);
+        if (index != Names.ABSENT && !fields.names().get(index).equals(expiryName)) {
+            sink.warn(
+                    origin,
+                    "the field " + BadRowException.quote(fields.names().get(index)) + " is taken for '" + expiryName
+                            + "', and sets the expiry; if it means something else, rename it");
+        }
     }
 
     private void warnIfMissing(Row.Origin origin, JsonValue.Members fields, @Nullable String expiryName)

@@ -38,6 +38,12 @@ record JsonValue(JsonToken kind, String text) {
             return index == Names.ABSENT || values.get(index).kind == JsonToken.NULL ? null : values.get(index);
         }
 
+        /** As {@link #get}, but names that differ in letter case or spaces are different names. */
+        @Nullable
+        JsonValue exactly(String name) throws BadRowException {
+            return names.contains(name) ? get(name) : null;
+        }
+
         /** Empty if it is absent. */
         String text(String name) throws BadRowException {
             JsonValue value = get(name);
@@ -101,7 +107,8 @@ record JsonValue(JsonToken kind, String text) {
     private static Members parse(String json, JsonToken expected, String what) throws BadRowException {
         boolean object = expected == JsonToken.BEGIN_OBJECT;
         Members members = new Members(new ArrayList<>(), new ArrayList<>());
-        try (JsonReader in = new JsonReader(new StringReader(json))) {
+        JsonNumbers numbers = new JsonNumbers(json);
+        try (JsonReader in = new JsonReader(new StringReader(JsonNumbers.masked(json)))) {
             in.setStrictness(Strictness.STRICT);
             if (in.peek() != expected) {
                 throw new BadRowException(what + " is not a JSON " + (object ? "object" : "array"));
@@ -114,7 +121,7 @@ record JsonValue(JsonToken kind, String text) {
                 if (object) {
                     members.names().add(in.nextName());
                 }
-                members.values().add(next(in));
+                members.values().add(next(in, numbers));
             }
             bracket(in);
             if (in.peek() != JsonToken.END_DOCUMENT) {
@@ -135,25 +142,30 @@ record JsonValue(JsonToken kind, String text) {
         }
     }
 
-    private static JsonValue next(JsonReader in) throws IOException {
+    private static JsonValue next(JsonReader in, JsonNumbers numbers) throws IOException {
         JsonToken kind = in.peek();
         if (kind == JsonToken.STRING || kind == JsonToken.NUMBER) {
-            return new JsonValue(kind, in.nextString());
+            return new JsonValue(kind, kind == JsonToken.STRING ? in.nextString() : number(in, numbers));
         }
         StringWriter text = new StringWriter();
-        copy(in, new JsonWriter(text));
+        copy(in, numbers, new JsonWriter(text));
         return new JsonValue(kind, text.toString());
     }
 
+    private static String number(JsonReader in, JsonNumbers numbers) throws IOException {
+        in.skipValue();
+        return numbers.next();
+    }
+
     /** The reader limits the depth to 255. */
-    private static void copy(JsonReader in, JsonWriter out) throws IOException {
+    private static void copy(JsonReader in, JsonNumbers numbers, JsonWriter out) throws IOException {
         switch (in.peek()) {
             case BEGIN_OBJECT -> {
                 in.beginObject();
                 out.beginObject();
                 while (in.hasNext()) {
                     out.name(in.nextName());
-                    copy(in, out);
+                    copy(in, numbers, out);
                 }
                 in.endObject();
                 out.endObject();
@@ -162,13 +174,13 @@ record JsonValue(JsonToken kind, String text) {
                 in.beginArray();
                 out.beginArray();
                 while (in.hasNext()) {
-                    copy(in, out);
+                    copy(in, numbers, out);
                 }
                 in.endArray();
                 out.endArray();
             }
             case STRING -> out.value(in.nextString());
-            case NUMBER -> out.jsonValue(in.nextString());
+            case NUMBER -> out.jsonValue(number(in, numbers));
             case BOOLEAN -> out.value(in.nextBoolean());
             default -> {
                 in.nextNull();

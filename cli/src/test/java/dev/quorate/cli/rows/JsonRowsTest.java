@@ -22,6 +22,66 @@ final class JsonRowsTest {
     }
 
     @Test
+    void aNumberOfAnyLengthKeepsItsDigits() throws Exception {
+        for (String number : List.of(
+                "1" + "0".repeat(70), "-184467440737095516160", "9".repeat(5000), "0." + "3".repeat(2000) + "E-7")) {
+            String value = "{\"\\\"1\":[2," + number + ",\"3\\\\\",true,-4e+5]}";
+            Reading.of("{\"key\":" + number + ",\"value\":" + value + ",\"ttl\":60}")
+                    .gives(number + "=" + value + "+60");
+            read("{'Item':{'k':{'S':'a'},'m':{'M':{'n':{'NS':['" + number + "']}}}}}", "--key-attribute=k")
+                    .gives("a={\"k\":\"a\",\"m\":{\"n\":[" + number + "]}}");
+        }
+        for (String rest : List.of(".", "e", "-1", "x", ".1.1")) {
+            read("{'key':'a','value':" + "1".repeat(30) + rest + "}").fails(1, "invalid JSON");
+        }
+        read("{'key':'a','value':0" + "1".repeat(30) + "}").fails(1, "invalid JSON");
+    }
+
+    @Test
+    void filesAsEditorsAndShellsSaveThemGiveTheSameRows() throws Exception {
+        String clean = "{\"key\":\"a\",\"value\":\"é😀\",\"ttl\":60}\n{\"key\":\"b\",\"value\":\"\"}\n";
+        for (String variant : List.of(
+                clean.strip(),
+                clean.replaceFirst("\n", "\r\n"),
+                clean.replace("\n", " \n   \n"),
+                clean.replace("{", "\ufeff{"),
+                clean.replace("é😀", "\\u00e9\\ud83d\\ude00"),
+                clean.replace(":", ": ").replace(",", ",\t"),
+                clean.replace("60", "60.0"),
+                clean.replace("60", "\"60\""))) {
+            Reading.of(variant).gives("a=é😀+60", "b=");
+        }
+        for (String encoding : List.of("UTF-16", "UTF-16LE", "x-UTF-16LE-BOM")) {
+            Reading.of(clean.getBytes(encoding)).gives("a=é😀+60", "b=");
+        }
+        for (String line : List.of("// exported today", "```")) {
+            Reading reading = Reading.of(clean + line);
+            reading.fails(3, "invalid JSON");
+            assertThat(reading.rows).hasSize(2);
+        }
+    }
+
+    @Test
+    void aFieldThatDiffersOnlyInLetterCaseIsNeitherDroppedNorTakenSilently() throws Exception {
+        Reading both = read("{'key':'a','value':1,'Value':2}");
+        both.gives("a=1");
+        both.warns("'Value' is not imported");
+        read("{'key':'a','ExpiresAt':1893456060}", "--row-as-json", "--expires-column=expiresAt")
+                .warns("'ExpiresAt' is taken for 'expiresAt'");
+        assertThat(read("{'Key':'a','Value':1}").warnings).isEmpty();
+    }
+
+    @Test
+    void attributesOfDynamoDbDifferByTheirLetterCase() throws Exception {
+        String item = "{'Item':{'id':{'S':'a'},'End':{'N':'1893455000'}}}";
+        Reading reading = read(item, "--key-attribute=id", "--value-attribute=id", "--ttl-attribute=end");
+        reading.gives("a=a");
+        reading.warns("'End' is another attribute");
+        read(item, "--key-attribute=ID").fails(1, "'id' is another attribute");
+        read(item, "--key-attribute=id", "--value-attribute=end").fails(1, "no attribute 'end'");
+    }
+
+    @Test
     void theFieldsOfAnApplicationsObjectsHaveNoSpecialMeaning() throws Exception {
         Reading reading = read("{'id':1,'bucket':'red','siblings':2}", "--key-column=id", "--row-as-json");
         reading.gives("1={\"id\":1,\"bucket\":\"red\",\"siblings\":2}");
