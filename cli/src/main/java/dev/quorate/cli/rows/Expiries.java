@@ -19,6 +19,9 @@ final class Expiries {
     /** Tools write 60.0 in a column that has empty cells. Three zeros could be thousands. */
     private static final Pattern SECONDS = Pattern.compile("(\\d{1,16})(?:[.,]00?)?");
 
+    /** Clocks give fractions of a second. After ten digits, they cannot be thousands. */
+    private static final Pattern EPOCH_FRACTION = Pattern.compile("(\\d{10,16})[.,](\\d+)");
+
     private static final Pattern EXPONENT = Pattern.compile("\\d(\\.\\d{1,16})?[eE]\\+?0?\\d");
     /** Lenient, so that a zone may be Z, +01, +0100 or +01:00. */
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
@@ -84,9 +87,11 @@ final class Expiries {
     }
 
     private static Instant time(String text) throws BadRowException {
-        Matcher number = SECONDS.matcher(text);
+        Matcher fraction = EPOCH_FRACTION.matcher(text);
+        Matcher number = SECONDS.matcher(fraction.matches() ? fraction.group(1) : text);
         if (number.matches()) {
-            long seconds = Long.parseLong(number.group(1));
+            boolean roundUp = fraction.matches() && !fraction.group(2).matches("0+");
+            long seconds = Long.parseLong(number.group(1)) + (roundUp ? 1 : 0);
             if (seconds < EARLIEST_SECONDS || seconds >= 1000 * EARLIEST_SECONDS) {
                 throw new BadRowException("the expiry " + text + " is no time in seconds since 1970; "
                         + (seconds < EARLIEST_SECONDS
@@ -96,8 +101,8 @@ final class Expiries {
             return Instant.ofEpochSecond(seconds);
         }
         try {
-            return OffsetDateTime.parse(
-                            text.indexOf(' ') == "2030-01-31".length() ? text.replaceFirst(" ", "T") : text, TIME)
+            String iso = text.indexOf(' ') == "2030-01-31".length() ? text.replaceFirst(" ", "T") : text;
+            return OffsetDateTime.parse(iso.endsWith(" UTC") ? iso.replace(" UTC", "Z") : iso, TIME)
                     .toInstant();
         } catch (DateTimeException other) {
             throw new BadRowException("the expiry " + BadRowException.quote(text)

@@ -78,6 +78,14 @@ public final class FileOptions {
     boolean noQuotes;
 
     @Option(
+            names = "--escapes",
+            paramLabel = "KIND",
+            description =
+                    "backslash for tables as MySQL and PostgreSQL write them, or none. Default: none, with a warning if cells look escaped.")
+    @Nullable
+    Escapes escapes;
+
+    @Option(
             names = "--spaces",
             paramLabel = "WHAT",
             description =
@@ -93,7 +101,19 @@ public final class FileOptions {
         trim
     }
 
+    enum Escapes {
+        none,
+        backslash
+    }
+
+    boolean hasBackslashEscapes() {
+        return escapes == Escapes.backslash;
+    }
+
     void check() {
+        CommandFailure.require(
+                !(hasBackslashEscapes() && (spaces == Spaces.trim || "\\".equals(delimiter))),
+                "--escapes backslash excludes --spaces trim, and a backslash as the delimiter");
         CommandFailure.require(!(rowAsJson && value != null), "--row-as-json and --value-column exclude each other");
         CommandFailure.require(!keySeparator.isEmpty(), "--key-separator must not be empty");
         CommandFailure.require(

@@ -84,7 +84,7 @@ public final class FileSource {
             throws InterruptedException {
         try {
             TextInput text = TextInput.open(name, in, options.encoding);
-            Format format = options.format == null ? detect(text) : options.format;
+            Format format = options.format == null ? detect(text, options) : options.format;
             switch (format) {
                 case jsonl -> new JsonLines(text).read(new JsonRows(options, clock, sink), sink);
                 case dynamodb -> new JsonLines(text).read(new DynamoRows(options, clock, sink), sink);
@@ -96,7 +96,7 @@ public final class FileSource {
         }
     }
 
-    private static Format detect(TextInput text) throws IOException {
+    private static Format detect(TextInput text, FileOptions options) throws IOException {
         String head = text.peek(HEAD_CHARS).stripLeading();
         if (head.startsWith("$ion_")) {
             throw CommandFailure.usage(
@@ -111,6 +111,12 @@ public final class FileSource {
             return Format.dynamodb;
         }
         Format named = Format.ofFile(text.name());
-        return named != null ? named : head.startsWith("{") || head.startsWith("[") ? Format.jsonl : Format.csv;
+        if (named != null) {
+            return named;
+        }
+        if (options.hasBackslashEscapes()) {
+            return Format.tsv;
+        }
+        return head.startsWith("{") || head.startsWith("[") ? Format.jsonl : Format.csv;
     }
 }

@@ -11,6 +11,8 @@ import java.util.stream.IntStream;
 /** Makes rows of the cells below one header. Cells stay the text that they are: 007 is no number, and NULL is four letters. */
 final class TableColumns {
     private static final Pattern TOTAL = Pattern.compile("(?i)((grand |sub)?totals?|sum):?");
+    /** How a spreadsheet saves a number of twelve or more digits. */
+    private static final Pattern ROUNDED = Pattern.compile("\\d([.,]\\d+)?E\\+[1-9]\\d");
 
     private final List<String> names;
     private final FileOptions options;
@@ -64,26 +66,61 @@ final class TableColumns {
                 || (options.rowAsJson && !names.get(column).isEmpty());
     }
 
-    Row row(Row.Origin origin, List<String> cells, Instant now, RowSink sink) throws BadRowException {
-        checkShape(origin, cells, sink);
+    /** A row of blanks is layout, unless it has a key: spaces are a valid key. A line of spaces without any delimiter is no row of a wider table. */
+    boolean isEmptyRow(Cells cells) {
+        return cells.nulls().isEmpty()
+                && cells.texts().stream().allMatch(String::isBlank)
+                && ((cells.texts().size() == 1 && names.size() > 1)
+                        || keys.stream().allMatch(column -> cells.text(column).isEmpty()));
+    }
+
+    Row row(Row.Origin origin, Cells cells, Instant now, RowSink sink) throws BadRowException {
+        checkShape(origin, cells.texts(), sink);
         List<ByteString> parts = new ArrayList<>();
         for (int column : keys) {
-            String part = cell(cells, column);
-            if (isPadded(part)) {
-                sink.warn(origin, "a key begins or ends with a space, which is kept; --spaces trim removes plain ones");
-            }
-            if (TOTAL.matcher(part).matches()) {
-                sink.warn(origin, "the key '" + part + "' is imported, but its row may be the sum of a spreadsheet");
-            }
+            String part = required(cells, column);
+            warnOfOddKey(origin, part, sink);
             parts.add(ByteString.copyFromUtf8(part));
         }
-        Instant expiry = Expiries.of(cell(cells, ttl), cell(cells, expires), now);
+        Instant expiry = Expiries.of(expiryText(cells, ttl), expiryText(cells, expires), now);
         options.warnOfUnchosenExpiry(origin, expiry, sink);
         return Row.of(
                 origin,
                 options.key(parts),
-                ByteString.copyFromUtf8(options.rowAsJson ? json(cells) : cell(cells, value)),
+                ByteString.copyFromUtf8(options.rowAsJson ? json(cells) : required(cells, value)),
                 expiry);
+    }
+
+    private String required(Cells cells, int column) throws BadRowException {
+        if (cells.nulls().contains(column)) {
+            throw new BadRowException("the column " + BadRowException.quote(names.get(column))
+                    + " is NULL; leave such rows out of the query, or give them a text with COALESCE");
+        }
+        return cells.text(column);
+    }
+
+    /** The client of MySQL escapes as its server does, but writes NULL as a word. */
+    private String expiryText(Cells cells, int column) {
+        return options.hasBackslashEscapes() && cells.text(column).equals("NULL") ? "" : cells.text(column);
+    }
+
+    private static void warnOfOddKey(Row.Origin origin, String part, RowSink sink) {
+        if (isPadded(part)) {
+            sink.warn(origin, "a key begins or ends with a space, which is kept; --spaces trim removes plain ones");
+        }
+        if (part.startsWith("\ufeff")) {
+            sink.warn(
+                    origin,
+                    "a key begins with a byte order mark, which is kept; if files were joined, name each of them instead");
+        }
+        if (TOTAL.matcher(part).matches()) {
+            sink.warn(origin, "the key '" + part + "' is imported, but its row may be the sum of a spreadsheet");
+        }
+        if (ROUNDED.matcher(part).matches()) {
+            sink.warn(
+                    origin,
+                    "a key looks like a long number that a spreadsheet has rounded, so rows may replace each other; save that column as text");
+        }
     }
 
     private void checkShape(Row.Origin origin, List<String> cells, RowSink sink) throws BadRowException {
@@ -100,7 +137,7 @@ final class TableColumns {
                                 + " columns; a cell with a delimiter or a line break needs quotation marks");
             }
             if (i < width) {
-                String cell = cell(cells, i);
+                String cell = i < cells.size() ? cells.get(i) : "";
                 if (spacesUnclear && isStored(i) && isPadded(cell)) {
                     throw new BadRowException("the spaces around " + BadRowException.quote(cell)
                             + " may be layout, as in the header; choose --spaces trim or --spaces keep");
@@ -125,18 +162,14 @@ final class TableColumns {
         return cells.stream().anyMatch(cell -> Names.matches(cell.replace("\ufeff", ""), name));
     }
 
-    private String json(List<String> cells) {
+    private String json(Cells cells) {
         JsonObject json = new JsonObject();
         for (int i = 0; i < names.size(); i++) {
             if (isStored(i)) {
-                json.addProperty(names.get(i), cell(cells, i));
+                json.addProperty(names.get(i), cells.nulls().contains(i) ? null : cells.text(i));
             }
         }
         return json.toString();
-    }
-
-    private static String cell(List<String> cells, int column) {
-        return column == Names.ABSENT || column >= cells.size() ? "" : cells.get(column);
     }
 
     private static boolean isPadded(String cell) {

@@ -3,18 +3,13 @@ package dev.quorate.cli.rows;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVRecord;
 
 /**
  * Where a table begins, and how its cells are divided. The header is the first line that has the wanted columns under one of the usual delimiters, so titles
@@ -23,7 +18,7 @@ import org.apache.commons.csv.CSVRecord;
  * @param offset the characters above the header
  * @param linesAbove the same in lines
  */
-record TableHeader(CSVFormat format, int offset, int linesAbove, List<String> names) {
+record TableHeader(TableDialect dialect, int offset, int linesAbove, List<String> names) {
     static final int SEARCHED_CHARS = 1 << 16;
     private static final int SEARCHED_LINES = 50;
     private static final Pattern LINE_END = Pattern.compile("\r\n?|\n");
@@ -54,13 +49,8 @@ record TableHeader(CSVFormat format, int offset, int linesAbove, List<String> na
         int offset = 0;
         for (int line = 0; line < SEARCHED_LINES; line++) {
             for (int i = 0; i < delimiters.length(); i++) {
-                CSVFormat format = CSVFormat.RFC4180
-                        .builder()
-                        .setDelimiter(delimiters.charAt(i))
-                        .setQuote(options.noQuotes ? null : Character.valueOf('"'))
-                        .setIgnoreSurroundingSpaces(options.spaces == FileOptions.Spaces.trim)
-                        .get();
-                candidates.add(new TableHeader(format, offset, line, firstRow(head.substring(offset), format)));
+                TableDialect dialect = new TableDialect(delimiters.charAt(i), options);
+                candidates.add(new TableHeader(dialect, offset, line, firstRow(head.substring(offset), dialect)));
             }
             if (!end.find()) {
                 break;
@@ -70,11 +60,12 @@ record TableHeader(CSVFormat format, int offset, int linesAbove, List<String> na
         return candidates;
     }
 
-    private static List<String> firstRow(String text, CSVFormat format) {
-        try (CSVParser parser = format.parse(new StringReader(text))) {
-            Iterator<CSVRecord> rows = parser.iterator();
-            return rows.hasNext() ? rows.next().toList() : List.of();
-        } catch (IOException | UncheckedIOException notInThisFormat) {
+    private static List<String> firstRow(String text, TableDialect dialect) {
+        try {
+            // The text is only the beginning of the file, so it may end within a row.
+            Cells row = dialect.parser(new StringReader(text + "\n")).next();
+            return row == null ? List.of() : row.texts();
+        } catch (IOException | BadRowException notInThisDialect) {
             return List.of();
         }
     }
@@ -90,7 +81,7 @@ record TableHeader(CSVFormat format, int offset, int linesAbove, List<String> na
         }
         TableHeader first = divided.get(0);
         return new TableHeader(
-                first.format,
+                first.dialect,
                 0,
                 0,
                 IntStream.rangeClosed(1, first.names.size())
@@ -104,7 +95,7 @@ record TableHeader(CSVFormat format, int offset, int linesAbove, List<String> na
                 Comparator.<TableHeader>comparingLong(
                                 line -> wanted.stream().filter(line::has).count())
                         .thenComparingLong(line -> Math.min(2, line.namedColumns())));
-        String found = String.join(closest.format.getDelimiterString(), closest.names);
+        String found = String.join(String.valueOf(closest.dialect.delimiter()), closest.names);
         return CommandFailure.usage(
                 text.at(closest.linesAbove + 1L) + ": found no header with the column '"
                         + String.join(

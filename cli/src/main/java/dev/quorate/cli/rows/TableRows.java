@@ -5,14 +5,8 @@ import dev.quorate.cli.terminal.ExitCode;
 import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.UncheckedIOException;
 import java.time.Clock;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import org.apache.commons.csv.CSVException;
-import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVRecord;
 
 /** Reads CSV and TSV. A wrong quotation mark ends the file, because nothing tells where the next row begins. */
 record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink) {
@@ -32,30 +26,47 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
             sink.warn(origin, "this line is the header of " + text.name() + ", and the text above it is not imported");
         }
         RowLimit limited = new RowLimit(text.reader());
-        try (CSVParser parser = header.format().parse(limited)) {
-            for (CSVRecord record : parser) {
-                if (options.noHeader || record.getRecordNumber() > 1) {
-                    warnOfJoinedRows(origin, record, header);
-                    pass(origin, Arrays.asList(record.values()), columns);
+        try {
+            Cells.Parser parser = header.dialect().parser(limited);
+            for (boolean isHeader = !options.noHeader; ; isHeader = false) {
+                try {
+                    Cells cells = parser.next();
+                    if (cells == null) {
+                        return;
+                    }
+                    if (!isHeader) {
+                        warnOfOtherDialect(origin, cells, header.dialect());
+                        pass(origin, cells, columns);
+                    }
+                } catch (BadRowException bad) {
+                    sink.reject(origin, bad.text());
                 }
                 limited.rowChars = 0;
-                origin = text.at(header.linesAbove() + parser.getCurrentLineNumber() + 1);
+                origin = text.at(header.linesAbove() + parser.linesRead() + 1);
             }
-        } catch (UncheckedIOException e) {
-            IOException cause = Objects.requireNonNull(e.getCause());
-            if (!(cause instanceof CSVException)) {
-                throw TextInput.unreadable(origin, cause);
-            }
+        } catch (EscapedCells.TextAfterEndException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    origin
+                            + ": this line ends the data of a table, but more text follows; the rest of the input was not read",
+                    "give each table a file of its own, without SQL",
+                    e);
+        } catch (CSVException e) {
             String why = limited.isExceeded()
                     ? "the row has more than " + LONGEST_ROW_CHARS + " characters, or lacks a closing quotation mark"
-                    : String.valueOf(cause.getMessage()).contains("EOF")
+                    : String.valueOf(e.getMessage()).contains("EOF")
                             ? "a quotation mark is never closed"
                             : "text follows the closing quotation mark of a cell";
             throw new CommandFailure(
                     ExitCode.USAGE,
                     origin + ": " + why + "; the rest of the input was not read",
-                    "write a quotation mark inside a quoted cell twice; if the file does not quote its cells, add --no-quotes",
+                    "write a quotation mark inside a quoted cell twice; if the file does not quote its cells, add --no-quotes"
+                            + (options.escapes == null
+                                    ? "; if MySQL or PostgreSQL wrote it, add --escapes backslash"
+                                    : ""),
                     e);
+        } catch (IOException e) {
+            throw TextInput.unreadable(origin, e);
         }
     }
 
@@ -72,28 +83,41 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
         }
     }
 
-    /** Databases write TSV without quoting, so a quotation mark in their data can open a cell that one in a later row closes. */
-    private void warnOfJoinedRows(Row.Origin origin, CSVRecord record, TableHeader header) {
-        if (header.format().getDelimiterString().equals("\t")
-                && record.stream().anyMatch(cell -> cell.contains("\n") && cell.contains("\t"))) {
-            sink.warn(
-                    origin,
-                    "a cell in quotation marks holds line breaks and tabs; if those are rows of their own, add --no-quotes");
+    private void warnOfOtherDialect(Row.Origin origin, Cells cells, TableDialect dialect) {
+        if (options.hasBackslashEscapes()) {
+            if (cells.text(cells.texts().size() - 1).endsWith("\r")) {
+                sink.warn(
+                        origin,
+                        "a row ends with a carriage return, which is kept; if it is no data, give all lines the same ending");
+            }
+            return;
+        }
+        boolean tabs = dialect.delimiter() == '\t';
+        for (String cell : cells.texts()) {
+            // Databases write TSV without quoting, so a quotation mark in their data can open a cell that one in a
+            // later row closes.
+            if (tabs && cell.contains("\n") && cell.contains("\t")) {
+                sink.warn(
+                        origin,
+                        "a cell in quotation marks holds line breaks and tabs; if those are rows of their own, add --no-quotes");
+            }
+            if (options.escapes == null && (tabs ? EscapedCells.looksEscaped(cell) : cell.equals("\\N"))) {
+                sink.warn(
+                        origin,
+                        "backslashes are imported as they are; if they are the escapes of MySQL or PostgreSQL, add --escapes backslash, and otherwise --escapes none");
+            }
         }
     }
 
-    private void pass(Row.Origin origin, List<String> cells, TableColumns columns) throws InterruptedException {
-        if (cells.stream().allMatch(String::isBlank)) {
+    private void pass(Row.Origin origin, Cells cells, TableColumns columns)
+            throws BadRowException, InterruptedException {
+        if (columns.isEmptyRow(cells)) {
             return;
         }
-        try {
-            for (String cell : cells) {
-                text.requireDecoded(cell);
-            }
-            sink.accept(columns.row(origin, cells, clock.instant(), sink));
-        } catch (BadRowException bad) {
-            sink.reject(origin, bad.text());
+        for (String cell : cells.texts()) {
+            text.requireDecoded(cell);
         }
+        sink.accept(columns.row(origin, cells, clock.instant(), sink));
     }
 
     /** Keeps the parser from collecting the whole file in one cell. The parser reads ahead, so a row may be a few thousand characters longer. */

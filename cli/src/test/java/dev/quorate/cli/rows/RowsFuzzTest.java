@@ -76,11 +76,43 @@ final class RowsFuzzTest {
     }
 
     @Test
+    void anyTextComesBackFromTheEscapesOfADatabase() throws Exception {
+        FileOptions options = Reading.options("--escapes=backslash");
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            boolean mysql = random.nextBoolean();
+            StringBuilder file = new StringBuilder("key\tvalue\n");
+            List<String> expected = new ArrayList<>();
+            for (int row = 0; row < 3; row++) {
+                String key = text(random) + " ";
+                String value = text(random);
+                expected.add(key + "=" + value);
+                file.append(escaped(key, mysql))
+                        .append('\t')
+                        .append(escaped(value, mysql))
+                        .append('\n');
+            }
+            assertThat(Reading.of(new ByteArrayInputStream(file.toString().getBytes(UTF_8)), options)
+                            .values())
+                    .as("seed %d", seed)
+                    .isEqualTo(expected);
+        }
+    }
+
+    private static String escaped(String cell, boolean mysql) {
+        String text = cell.replace("\\", "\\\\");
+        return mysql
+                ? text.replace("\t", "\\\t").replace("\n", "\\\n").replace("\0", "\\0")
+                : text.replace("\t", "\\t").replace("\n", "\\n").replace("\r", "\\r");
+    }
+
+    @Test
     void damagedInputEndsInRowsOrInMessagesWithALine() throws Exception {
         String table = "key,value,ttl,expires\na,\"b\nc\",60,\nd,e,,2031-01-01T00:00:00Z\n";
         fuzz(table);
         fuzz(table, "--row-as-json");
         fuzz(table, "--no-header");
+        fuzz("key,value,ttl\na,'b\\'\\n',60\nd,\\\ne,\\N\n\\.\n", "--escapes=backslash");
         fuzz(
                 "{'keyBase64':'/w==','bucketType':'set','siblings':[{'value':{'a':[1.5,true]},'ttl':'5m'},{'valueBase64':'AA==','expires':1893456060}]}\n");
         fuzz(

@@ -27,10 +27,90 @@ final class TableRowsTest {
                 CLEAN.replace("60", "60.0"),
                 CLEAN.replace("60", "6.000E+01"),
                 CLEAN.replace("key,value,ttl", "\"KEY\",Value ,TTL"),
+                CLEAN.replaceFirst("\n", "\r\n"),
+                CLEAN.replace("\nb,", "\n   \nb,") + "\n\n\n",
+                CLEAN + ", ,\n",
+                CLEAN.replace("007,Zoë €,60", "\"007\",\"Zoë €\",\"60\"").replace("c,1.50,", "\"c\",\"1.50\",\"\""),
+                "ttl,value,key\n60,Zoë €,007\n,\"two\nlines \"\"x\"\"\",b\n,1.50,c\n",
+                CLEAN.replaceAll("(?<!two)\n", ",Remarks\n"),
+                CLEAN.replace("ttl", "ttl\u00a0"),
+                CLEAN.replace(',', ';').replace("60", "60,0"),
+                "# Exported: 2030-01-01, 12:00\n# Source: shop\n" + CLEAN,
+                "Details,Values,\n" + CLEAN,
                 "sep=;\n" + CLEAN.replace(',', ';'),
                 "\"Key; figures, 2030\nKey\n,,\n" + CLEAN)) {
             Reading.of(variant).gives(VALUES);
         }
+    }
+
+    @Test
+    void textThatPeopleTypeOrPasteStaysAsItIs() throws Exception {
+        for (String text : List.of(
+                "Zoe\u0308",
+                "a\u00a0b",
+                "it’s – so",
+                "Ｚ１",
+                "東京",
+                "a\0",
+                "\033[32ma",
+                "<b>a</b>&nbsp;",
+                "#N/A",
+                "NaN",
+                "=1+1",
+                "'007",
+                "1e5")) {
+            Reading.of("key,value\n" + text + "," + text + "\n").gives(text + "=" + text);
+        }
+    }
+
+    @Test
+    void linesThatAreNoRowsAreNamedAndTheRowsAroundThemAreRead() throws Exception {
+        for (String line : List.of("```", "(3 rows)", "\032", "text,text,seconds")) {
+            Reading reading = Reading.of("```csv\n" + CLEAN + line + "\n");
+            reading.fails(7, line.contains(",") ? "'seconds'" : "1 cell");
+            assertThat(reading.values()).containsExactly(VALUES);
+        }
+    }
+
+    @Test
+    void anExpiryInTheFormOfASpreadsheetIsNeverGuessed() throws Exception {
+        for (String time : List.of(
+                "01/02/2031",
+                "1.2.2031",
+                "2031/02/01",
+                "1 Feb 2031",
+                "2031-02-01",
+                "47880",
+                "47880.5",
+                "1.89346E+09",
+                "1893456000000.5",
+                "#N/A",
+                "NaN")) {
+            Reading.of("key;value;expires\na;b;" + time).fails(2, time);
+        }
+        for (String ttl : List.of("1,800", "1 800", "1\u00a0800", "(60)", "−1", "６０", "0:30:00", "30 min", "N/A")) {
+            Reading.of("key;value;ttl\na;b;" + ttl).fails(2, ttl);
+        }
+    }
+
+    @Test
+    void secondsSince1970MayHaveAFraction() throws Exception {
+        Reading.of("key;value;expires\na;b;1893456060.000\nc;d;1893456060.123456\ne;f;1893456060,5")
+                .gives("a=b+60", "c=d+61", "e=f+61");
+    }
+
+    @Test
+    void aKeyOfBlanksIsARowAlsoIfItsValueIsEmpty() throws Exception {
+        Reading.of("key,value,expires\n\" \",,\n  ,,\n\"\t\",\"\n\",\n\u3000,,\n,,\n \n")
+                .gives(" =", "  =", "\t=\n", "\u3000=");
+        Reading.of("key,value\n , \n\" \",\n", "--spaces=trim").gives(" =");
+    }
+
+    @Test
+    void keysThatAToolHasChangedGetAWarning() throws Exception {
+        Reading.of("key,value\n4.00639E+12,pen\n").warns("rounded");
+        Reading.of("\ufeffa,1\n\ufeffb,2\n", "--no-header").warns("byte order mark");
+        Reading.of("\"key\",\"value\"\n\ufeff\"key\",\"value\"\n").warns("byte order mark");
     }
 
     @Test
@@ -94,8 +174,13 @@ final class TableRowsTest {
 
     @Test
     void aTimeMayHaveAnyUsualFormOfItsZone() throws Exception {
-        for (String time :
-                List.of("T01:00:00Z", "T06:30:00+0530", "T06:30+05:30", " 02:00:00.000+01", " 01:00:00 +0000")) {
+        for (String time : List.of(
+                "T01:00:00Z",
+                "T06:30:00+0530",
+                "T06:30+05:30",
+                " 02:00:00.000+01",
+                " 01:00:00 +0000",
+                " 01:00:00 UTC")) {
             Reading.of("key,value,expires\na,b,2030-01-01" + time).gives("a=b+3600");
         }
         Reading.of("key,value,expires\na,b,2030-01-01 01:00:00").fails(2, "with its zone");
@@ -115,7 +200,11 @@ final class TableRowsTest {
 
     @Test
     void aSecondHeaderInAnotherOrderGetsAWarning() throws Exception {
-        Reading.of("key,value\na,1\n\ufeffValue,Key\n2,b\n").warns("another order");
+        Reading.of("key,value\na,1\nValue,Key\n2,b\n").warns("another order");
+        assertThat(Reading.of("key,value\na,1\n\ufeffValue,Key\n2,b\n").warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("another order"),
+                        second -> assertThat(second).contains("byte order mark"));
     }
 
     @Test
