@@ -1,81 +1,58 @@
 package dev.quorate.cli.rows;
 
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the files of one import in the order in which they were named, each in its format. */
 public final class FileSource {
-    private static final String STANDARD_INPUT = "standard input";
     private static final int HEAD_CHARS = 64;
     private static final Pattern DYNAMODB =
             Pattern.compile("\\{\\s*\"(Item\"\\s*:\\s*\\{|Metadata\"\\s*:\\s*\\{\\s*\"WriteTimestamp)");
 
-    private final List<Input> inputs = new ArrayList<>();
+    private final InputFiles files;
     private final FileOptions options;
     private final Terminal terminal;
 
-    /** @param path null for standard input */
-    private record Input(String name, @Nullable Path path) {}
-
-    /** Checks that all files exist, and that the compressed ones are whole. */
+    /** Checks that all files exist, and that they are whole as far as their checksums and manifests tell. */
     public FileSource(List<String> names, FileOptions options, Terminal terminal) {
         this.options = options;
         this.terminal = terminal;
         options.check();
-        CommandFailure.require(Collections.frequency(names, "-") <= 1, "standard input can be read only once");
-        for (String name : names) {
-            // Not quoted, because it may hold a password.
-            CommandFailure.require(
-                    !name.contains("://"),
-                    "FILE cannot be a URL: download the file first, or name a Redis server with --from");
-            Path given = RawText.path(name);
-            Path path = terminal.workingDirectory().resolve(given);
-            if (name.equals("-")) {
-                inputs.add(new Input(STANDARD_INPUT, null));
-            } else if (Files.isDirectory(path)) {
-                DynamoManifest.dataFiles(name, path)
-                        .forEach(
-                                file -> add(given.resolve(path.relativize(file)).toString(), file));
-            } else {
-                add(name, path);
-            }
-        }
-    }
-
-    private void add(String name, Path path) {
-        try {
-            // A pipe can be read only once.
-            if (!Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
-                TextInput.verify(path);
-            }
-        } catch (IOException e) {
-            CommandFailure failure = TextInput.unreadable(new Row.Origin(name, 0), e);
-            throw new CommandFailure(
-                    failure.exitCode(), failure.text() + "; nothing was written", failure.nextStep(), e);
-        }
-        inputs.add(new Input(name, path));
+        files = new InputFiles(names, terminal.workingDirectory(), Instant.now());
     }
 
     /** @throws CommandFailure if the rest of a file cannot be read */
     public void read(RowSink sink) throws InterruptedException {
-        for (Input input : inputs) {
+        files.warnings().forEach(warning -> sink.warn(new Row.Origin(warning.source(), 0), warning.text()));
+        for (InputFiles.Input input : files.inputs()) {
+            Row.Origin origin = new Row.Origin(input.name(), 0);
             Path path = input.path();
+            CountingSink counting = new CountingSink(sink);
             try (InputStream in = path == null ? terminal.in() : Files.newInputStream(path)) {
-                read(input.name(), in, options, Clock.systemUTC(), sink);
+                read(input.name(), in, options, Clock.systemUTC(), counting);
+                if (path != null
+                        && input.bytes().isPresent()
+                        && Files.exists(path)
+                        && Files.size(path) != input.bytes().getAsLong()) {
+                    sink.warn(
+                            origin,
+                            "the size of " + input.name()
+                                    + " has changed during the import; import it again when it is complete");
+                }
             } catch (IOException e) {
-                throw TextInput.unreadable(new Row.Origin(input.name(), 0), e);
+                throw TextInput.unreadable(origin, e);
+            }
+            // The command itself warns if it gets no rows at all.
+            if (counting.rows == 0 && !input.listed() && files.inputs().size() > 1) {
+                sink.warn(origin, input.name() + " has no rows");
             }
         }
     }
@@ -118,5 +95,31 @@ public final class FileSource {
             return Format.tsv;
         }
         return head.startsWith("{") || head.startsWith("[") ? Format.jsonl : Format.csv;
+    }
+
+    private static final class CountingSink implements RowSink {
+        private final RowSink sink;
+        long rows;
+
+        CountingSink(RowSink sink) {
+            this.sink = sink;
+        }
+
+        @Override
+        public void accept(Row row) throws InterruptedException {
+            rows++;
+            sink.accept(row);
+        }
+
+        @Override
+        public void reject(Row.Origin origin, String cause) {
+            rows++;
+            sink.reject(origin, cause);
+        }
+
+        @Override
+        public void warn(Row.Origin origin, String text) {
+            sink.warn(origin, text);
+        }
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +33,7 @@ record TextInput(String name, BufferedReader reader, Charset charset) {
     private static final int BUFFER = 1 << 16;
 
     static TextInput open(String name, InputStream raw, @Nullable Charset chosen) throws IOException {
-        PushbackInputStream in = new PushbackInputStream(raw, Integer.BYTES);
-        if (magic(in).startsWith(GZIP)) {
-            in = new PushbackInputStream(new StrictGzip(in), Integer.BYTES);
-        }
+        PushbackInputStream in = new PushbackInputStream(unpacked(raw), Integer.BYTES);
         String magic = magic(in);
         refuseBinary(name, magic);
         Charset charset = charset(magic, chosen);
@@ -54,13 +52,21 @@ record TextInput(String name, BufferedReader reader, Charset charset) {
         return new TextInput(name, reader, charset);
     }
 
+    /** A {@link StrictGzip} if the bytes begin as gzip does. */
+    static InputStream unpacked(InputStream raw) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(raw, Integer.BYTES);
+        return magic(in).startsWith(GZIP) ? new StrictGzip(in) : in;
+    }
+
     /** Reads a compressed file once for its checksum, which comes only after the rows that damage has changed. */
     static void verify(Path file) throws IOException {
-        try (PushbackInputStream in = new PushbackInputStream(Files.newInputStream(file), Integer.BYTES)) {
-            if (magic(in).startsWith(GZIP)) {
-                try (StrictGzip gzip = new StrictGzip(in)) {
-                    gzip.transferTo(OutputStream.nullOutputStream());
-                }
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = unpacked(raw)) {
+            if (in instanceof StrictGzip) {
+                in.transferTo(OutputStream.nullOutputStream());
+            } else if (file.toString().toLowerCase(Locale.ROOT).endsWith(".gz") && in.readNBytes(2).length < 2) {
+                // A download that fails at once leaves too little to recognise. Even gzip of nothing has 20 bytes.
+                throw new EOFException();
             }
         }
     }
