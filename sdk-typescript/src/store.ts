@@ -99,7 +99,8 @@ export class Store implements SharedWriter {
     scope: Scope,
     { add = [], remove = [] }: { add?: Uint8Array[]; remove?: Uint8Array[] },
   ): Promise<void> {
-    const message = { bucket: scope.bucket, key: scope.keyBytes, add, remove, options: this.mutationOptions(scope) };
+    const { bucket, keyBytes: key } = scope;
+    const message = { bucket, key, add, remove, addExpireTimes: [], options: this.mutationOptions(scope) };
     if (add.length + remove.length === 0) return;
     const runAlone = () => this.send(scope, { kind: 'update_set', message });
     if (remove.length > 0 || scope.options.ifAbsent || scope.options.ifCurrent) {
@@ -111,7 +112,7 @@ export class Store implements SharedWriter {
 
   sharedAdd(scope: Scope, add: Uint8Array[]): Unreported<unknown> {
     const { bucket, keyBytes: key } = scope;
-    const message = { bucket, key, add, remove: [], options: this.mutationOptions(scope) };
+    const message = { bucket, key, add, remove: [], addExpireTimes: [], options: this.mutationOptions(scope) };
     const call = new Call(this.session, scope, { kind: 'update_set', message });
     return { call, result: call.run() };
   }
@@ -232,13 +233,14 @@ export class Store implements SharedWriter {
         consistency: consistency ? CONSISTENCIES[consistency] : Consistency.UNSPECIFIED,
         mode: mode ? MODES[mode] : Mode.UNSPECIFIED,
         r,
+        blockingRepair: false,
       };
     }
     if (r !== undefined || w !== undefined || mode === 'sloppy') {
       throw invalidRequest('a counter needs strict majorities; nothing was sent; omit r, w and mode', key);
     }
     const majority = !consistency || consistency === 'one' ? 'quorum' : consistency;
-    return { consistency: CONSISTENCIES[majority], mode: Mode.STRICT };
+    return { consistency: CONSISTENCIES[majority], mode: Mode.STRICT, blockingRepair: false };
   }
 
   private send<R extends KeyRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {

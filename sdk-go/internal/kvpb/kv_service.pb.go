@@ -25,13 +25,14 @@ const (
 )
 
 type ReadOptions struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Consistency   Consistency            `protobuf:"varint,1,opt,name=consistency,proto3,enum=quorate.sdkgo.v1.Consistency" json:"consistency,omitempty"`
-	R             *uint32                `protobuf:"varint,2,opt,name=r,proto3,oneof" json:"r,omitempty"`
-	Pr            *uint32                `protobuf:"varint,3,opt,name=pr,proto3,oneof" json:"pr,omitempty"`
-	Mode          Mode                   `protobuf:"varint,4,opt,name=mode,proto3,enum=quorate.sdkgo.v1.Mode" json:"mode,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Consistency    Consistency            `protobuf:"varint,1,opt,name=consistency,proto3,enum=quorate.sdkgo.v1.Consistency" json:"consistency,omitempty"`
+	R              *uint32                `protobuf:"varint,2,opt,name=r,proto3,oneof" json:"r,omitempty"`
+	Pr             *uint32                `protobuf:"varint,3,opt,name=pr,proto3,oneof" json:"pr,omitempty"`
+	Mode           Mode                   `protobuf:"varint,4,opt,name=mode,proto3,enum=quorate.sdkgo.v1.Mode" json:"mode,omitempty"`
+	BlockingRepair bool                   `protobuf:"varint,5,opt,name=blocking_repair,json=blockingRepair,proto3" json:"blocking_repair,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ReadOptions) Reset() {
@@ -90,6 +91,13 @@ func (x *ReadOptions) GetMode() Mode {
 		return x.Mode
 	}
 	return Mode_MODE_UNSPECIFIED
+}
+
+func (x *ReadOptions) GetBlockingRepair() bool {
+	if x != nil {
+		return x.BlockingRepair
+	}
+	return false
 }
 
 type WriteOptions struct {
@@ -853,14 +861,15 @@ func (x *IncrementResponse) GetTime() *timestamppb.Timestamp {
 }
 
 type UpdateSetRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
-	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
-	Add           [][]byte               `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`
-	Remove        [][]byte               `protobuf:"bytes,4,rep,name=remove,proto3" json:"remove,omitempty"`
-	Options       *WriteOptions          `protobuf:"bytes,5,opt,name=options,proto3" json:"options,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState   `protogen:"open.v1"`
+	Bucket         string                   `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Key            []byte                   `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	Add            [][]byte                 `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`
+	Remove         [][]byte                 `protobuf:"bytes,4,rep,name=remove,proto3" json:"remove,omitempty"`
+	Options        *WriteOptions            `protobuf:"bytes,5,opt,name=options,proto3" json:"options,omitempty"`
+	AddExpireTimes []*timestamppb.Timestamp `protobuf:"bytes,6,rep,name=add_expire_times,json=addExpireTimes,proto3" json:"add_expire_times,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *UpdateSetRequest) Reset() {
@@ -924,6 +933,13 @@ func (x *UpdateSetRequest) GetRemove() [][]byte {
 func (x *UpdateSetRequest) GetOptions() *WriteOptions {
 	if x != nil {
 		return x.Options
+	}
+	return nil
+}
+
+func (x *UpdateSetRequest) GetAddExpireTimes() []*timestamppb.Timestamp {
+	if x != nil {
+		return x.AddExpireTimes
 	}
 	return nil
 }
@@ -2346,12 +2362,13 @@ var File_quorate_sdkgo_v1_kv_service_proto protoreflect.FileDescriptor
 
 const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
-	"!quorate/sdkgo/v1/kv_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x17google/rpc/status.proto\x1a\x1cquorate/sdkgo/v1/types.proto\"\xaf\x01\n" +
+	"!quorate/sdkgo/v1/kv_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x17google/rpc/status.proto\x1a\x1cquorate/sdkgo/v1/types.proto\"\xd8\x01\n" +
 	"\vReadOptions\x12?\n" +
 	"\vconsistency\x18\x01 \x01(\x0e2\x1d.quorate.sdkgo.v1.ConsistencyR\vconsistency\x12\x11\n" +
 	"\x01r\x18\x02 \x01(\rH\x00R\x01r\x88\x01\x01\x12\x13\n" +
 	"\x02pr\x18\x03 \x01(\rH\x01R\x02pr\x88\x01\x01\x12*\n" +
-	"\x04mode\x18\x04 \x01(\x0e2\x16.quorate.sdkgo.v1.ModeR\x04modeB\x04\n" +
+	"\x04mode\x18\x04 \x01(\x0e2\x16.quorate.sdkgo.v1.ModeR\x04mode\x12'\n" +
+	"\x0fblocking_repair\x18\x05 \x01(\bR\x0eblockingRepairB\x04\n" +
 	"\x02_rB\x05\n" +
 	"\x03_pr\"\xa2\x04\n" +
 	"\fWriteOptions\x12?\n" +
@@ -2426,13 +2443,14 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\vexpire_time\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"expireTime\x12.\n" +
 	"\x04time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x04timeB\b\n" +
-	"\x06_value\"\xa0\x01\n" +
+	"\x06_value\"\xe6\x01\n" +
 	"\x10UpdateSetRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x10\n" +
 	"\x03add\x18\x03 \x03(\fR\x03add\x12\x16\n" +
 	"\x06remove\x18\x04 \x03(\fR\x06remove\x128\n" +
-	"\aoptions\x18\x05 \x01(\v2\x1e.quorate.sdkgo.v1.WriteOptionsR\aoptions\"E\n" +
+	"\aoptions\x18\x05 \x01(\v2\x1e.quorate.sdkgo.v1.WriteOptionsR\aoptions\x12D\n" +
+	"\x10add_expire_times\x18\x06 \x03(\v2\x1a.google.protobuf.TimestampR\x0eaddExpireTimes\"E\n" +
 	"\x11UpdateSetResponse\x120\n" +
 	"\x06report\x18\x01 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\"v\n" +
 	"\x0fMultiGetRequest\x12\x16\n" +
@@ -2630,65 +2648,66 @@ var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
 	31, // 20: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
 	31, // 21: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 22: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	33, // 23: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
-	0,  // 24: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	4,  // 25: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	34, // 26: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	23, // 27: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
-	6,  // 28: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 29: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	34, // 30: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
-	10, // 31: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 32: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	0,  // 33: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	24, // 34: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	30, // 35: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	24, // 36: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	25, // 37: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	26, // 38: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	27, // 39: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	5,  // 40: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 41: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 42: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 43: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	32, // 44: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	30, // 45: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	3,  // 46: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	5,  // 47: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 48: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 49: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 50: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	4,  // 51: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 52: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 53: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	34, // 54: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	10, // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	3,  // 57: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	5,  // 58: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	7,  // 59: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 60: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	11, // 61: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	13, // 62: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	15, // 63: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	21, // 64: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	17, // 65: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	19, // 66: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	4,  // 67: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	6,  // 68: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	8,  // 69: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	10, // 70: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	12, // 71: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	14, // 72: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	16, // 73: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	22, // 74: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	18, // 75: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	20, // 76: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	67, // [67:77] is the sub-list for method output_type
-	57, // [57:67] is the sub-list for method input_type
-	57, // [57:57] is the sub-list for extension type_name
-	57, // [57:57] is the sub-list for extension extendee
-	0,  // [0:57] is the sub-list for field type_name
+	31, // 23: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
+	33, // 24: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	0,  // 25: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	4,  // 26: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
+	34, // 27: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	23, // 28: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	6,  // 29: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 30: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	34, // 31: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	10, // 32: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 33: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	0,  // 34: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	24, // 35: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	30, // 36: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	24, // 37: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	25, // 38: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	26, // 39: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	27, // 40: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	5,  // 41: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 42: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 43: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 44: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	32, // 45: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	30, // 46: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	3,  // 47: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	5,  // 48: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 49: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 50: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 51: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	4,  // 52: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	6,  // 53: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 54: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	34, // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	10, // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 57: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	3,  // 58: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	5,  // 59: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	7,  // 60: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 61: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	11, // 62: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	13, // 63: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	15, // 64: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	21, // 65: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	17, // 66: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	19, // 67: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	4,  // 68: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	6,  // 69: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	8,  // 70: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	10, // 71: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	12, // 72: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	14, // 73: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	16, // 74: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	22, // 75: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	18, // 76: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	20, // 77: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	68, // [68:78] is the sub-list for method output_type
+	58, // [58:68] is the sub-list for method input_type
+	58, // [58:58] is the sub-list for extension type_name
+	58, // [58:58] is the sub-list for extension extendee
+	0,  // [0:58] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }

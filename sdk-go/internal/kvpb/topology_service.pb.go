@@ -9,6 +9,7 @@ package kvpb
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -245,6 +246,7 @@ type GetTopologyResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Topology      *Topology              `protobuf:"bytes,1,opt,name=topology,proto3" json:"topology,omitempty"`
 	Limits        *Limits                `protobuf:"bytes,2,opt,name=limits,proto3" json:"limits,omitempty"`
+	Time          *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=time,proto3" json:"time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -289,6 +291,13 @@ func (x *GetTopologyResponse) GetTopology() *Topology {
 func (x *GetTopologyResponse) GetLimits() *Limits {
 	if x != nil {
 		return x.Limits
+	}
+	return nil
+}
+
+func (x *GetTopologyResponse) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
 	}
 	return nil
 }
@@ -394,16 +403,17 @@ func (x *Topology_Node) GetWeight() float64 {
 }
 
 type Topology_Bucket struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Id            uint32                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
-	N             uint32                 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
-	R             uint32                 `protobuf:"varint,4,opt,name=r,proto3" json:"r,omitempty"`
-	W             uint32                 `protobuf:"varint,5,opt,name=w,proto3" json:"w,omitempty"`
-	Type          BucketType             `protobuf:"varint,6,opt,name=type,proto3,enum=quorate.sdkgo.v1.BucketType" json:"type,omitempty"`
-	FirstVersion  uint64                 `protobuf:"varint,7,opt,name=first_version,json=firstVersion,proto3" json:"first_version,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Name             string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Id               uint32                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
+	N                uint32                 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
+	R                uint32                 `protobuf:"varint,4,opt,name=r,proto3" json:"r,omitempty"`
+	W                uint32                 `protobuf:"varint,5,opt,name=w,proto3" json:"w,omitempty"`
+	Type             BucketType             `protobuf:"varint,6,opt,name=type,proto3,enum=quorate.sdkgo.v1.BucketType" json:"type,omitempty"`
+	FirstVersion     uint64                 `protobuf:"varint,7,opt,name=first_version,json=firstVersion,proto3" json:"first_version,omitempty"`
+	ExpiresByDefault *bool                  `protobuf:"varint,8,opt,name=expires_by_default,json=expiresByDefault,proto3,oneof" json:"expires_by_default,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Topology_Bucket) Reset() {
@@ -485,11 +495,18 @@ func (x *Topology_Bucket) GetFirstVersion() uint64 {
 	return 0
 }
 
+func (x *Topology_Bucket) GetExpiresByDefault() bool {
+	if x != nil && x.ExpiresByDefault != nil {
+		return *x.ExpiresByDefault
+	}
+	return false
+}
+
 var File_quorate_sdkgo_v1_topology_service_proto protoreflect.FileDescriptor
 
 const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\n" +
-	"'quorate/sdkgo/v1/topology_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1cquorate/sdkgo/v1/types.proto\"\xcd\x05\n" +
+	"'quorate/sdkgo/v1/topology_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1cquorate/sdkgo/v1/types.proto\"\x97\x06\n" +
 	"\bTopology\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -512,7 +529,7 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\x04rack\x18\x05 \x01(\tR\x04rack\x12\x12\n" +
 	"\x04host\x18\x06 \x01(\tR\x04host\x12\x1c\n" +
 	"\treachable\x18\a \x01(\bR\treachable\x12\x16\n" +
-	"\x06weight\x18\b \x01(\x01R\x06weight\x1a\xad\x01\n" +
+	"\x06weight\x18\b \x01(\x01R\x06weight\x1a\xf7\x01\n" +
 	"\x06Bucket\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\rR\x02id\x12\f\n" +
@@ -520,7 +537,9 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\x01r\x18\x04 \x01(\rR\x01r\x12\f\n" +
 	"\x01w\x18\x05 \x01(\rR\x01w\x120\n" +
 	"\x04type\x18\x06 \x01(\x0e2\x1c.quorate.sdkgo.v1.BucketTypeR\x04type\x12#\n" +
-	"\rfirst_version\x18\a \x01(\x04R\ffirstVersion\"5\n" +
+	"\rfirst_version\x18\a \x01(\x04R\ffirstVersion\x121\n" +
+	"\x12expires_by_default\x18\b \x01(\bH\x00R\x10expiresByDefault\x88\x01\x01B\x15\n" +
+	"\x13_expires_by_default\"5\n" +
 	"\x12GetTopologyRequest\x12\x1f\n" +
 	"\vknown_epoch\x18\x01 \x01(\x04R\n" +
 	"knownEpoch\"\xa9\x01\n" +
@@ -528,10 +547,11 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\rmax_key_bytes\x18\x01 \x01(\rR\vmaxKeyBytes\x12(\n" +
 	"\x10max_record_bytes\x18\x02 \x01(\rR\x0emaxRecordBytes\x12*\n" +
 	"\x11max_message_bytes\x18\x03 \x01(\rR\x0fmaxMessageBytes\x12%\n" +
-	"\x0emax_operations\x18\x04 \x01(\rR\rmaxOperations\"\x7f\n" +
+	"\x0emax_operations\x18\x04 \x01(\rR\rmaxOperations\"\xaf\x01\n" +
 	"\x13GetTopologyResponse\x126\n" +
 	"\btopology\x18\x01 \x01(\v2\x1a.quorate.sdkgo.v1.TopologyR\btopology\x120\n" +
-	"\x06limits\x18\x02 \x01(\v2\x18.quorate.sdkgo.v1.LimitsR\x06limits2m\n" +
+	"\x06limits\x18\x02 \x01(\v2\x18.quorate.sdkgo.v1.LimitsR\x06limits\x12.\n" +
+	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time2m\n" +
 	"\x0fTopologyService\x12Z\n" +
 	"\vGetTopology\x12$.quorate.sdkgo.v1.GetTopologyRequest\x1a%.quorate.sdkgo.v1.GetTopologyResponseB\x85\x01\n" +
 	"\x17dev.quorate.proto.kv.v1B\x14TopologyServiceProtoP\x01Z quorate.dev/sdk-go/internal/kvpb\xaa\x02\rQuorate.Kv.V1\xca\x02\rQuorate\\Kv\\V1\xea\x02\x0fQuorate::Kv::V1b\x06proto3"
@@ -550,27 +570,29 @@ func file_quorate_sdkgo_v1_topology_service_proto_rawDescGZIP() []byte {
 
 var file_quorate_sdkgo_v1_topology_service_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_quorate_sdkgo_v1_topology_service_proto_goTypes = []any{
-	(*Topology)(nil),            // 0: quorate.sdkgo.v1.Topology
-	(*GetTopologyRequest)(nil),  // 1: quorate.sdkgo.v1.GetTopologyRequest
-	(*Limits)(nil),              // 2: quorate.sdkgo.v1.Limits
-	(*GetTopologyResponse)(nil), // 3: quorate.sdkgo.v1.GetTopologyResponse
-	(*Topology_Node)(nil),       // 4: quorate.sdkgo.v1.Topology.Node
-	(*Topology_Bucket)(nil),     // 5: quorate.sdkgo.v1.Topology.Bucket
-	(BucketType)(0),             // 6: quorate.sdkgo.v1.BucketType
+	(*Topology)(nil),              // 0: quorate.sdkgo.v1.Topology
+	(*GetTopologyRequest)(nil),    // 1: quorate.sdkgo.v1.GetTopologyRequest
+	(*Limits)(nil),                // 2: quorate.sdkgo.v1.Limits
+	(*GetTopologyResponse)(nil),   // 3: quorate.sdkgo.v1.GetTopologyResponse
+	(*Topology_Node)(nil),         // 4: quorate.sdkgo.v1.Topology.Node
+	(*Topology_Bucket)(nil),       // 5: quorate.sdkgo.v1.Topology.Bucket
+	(*timestamppb.Timestamp)(nil), // 6: google.protobuf.Timestamp
+	(BucketType)(0),               // 7: quorate.sdkgo.v1.BucketType
 }
 var file_quorate_sdkgo_v1_topology_service_proto_depIdxs = []int32{
 	4, // 0: quorate.sdkgo.v1.Topology.nodes:type_name -> quorate.sdkgo.v1.Topology.Node
 	5, // 1: quorate.sdkgo.v1.Topology.buckets:type_name -> quorate.sdkgo.v1.Topology.Bucket
 	0, // 2: quorate.sdkgo.v1.GetTopologyResponse.topology:type_name -> quorate.sdkgo.v1.Topology
 	2, // 3: quorate.sdkgo.v1.GetTopologyResponse.limits:type_name -> quorate.sdkgo.v1.Limits
-	6, // 4: quorate.sdkgo.v1.Topology.Bucket.type:type_name -> quorate.sdkgo.v1.BucketType
-	1, // 5: quorate.sdkgo.v1.TopologyService.GetTopology:input_type -> quorate.sdkgo.v1.GetTopologyRequest
-	3, // 6: quorate.sdkgo.v1.TopologyService.GetTopology:output_type -> quorate.sdkgo.v1.GetTopologyResponse
-	6, // [6:7] is the sub-list for method output_type
-	5, // [5:6] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	6, // 4: quorate.sdkgo.v1.GetTopologyResponse.time:type_name -> google.protobuf.Timestamp
+	7, // 5: quorate.sdkgo.v1.Topology.Bucket.type:type_name -> quorate.sdkgo.v1.BucketType
+	1, // 6: quorate.sdkgo.v1.TopologyService.GetTopology:input_type -> quorate.sdkgo.v1.GetTopologyRequest
+	3, // 7: quorate.sdkgo.v1.TopologyService.GetTopology:output_type -> quorate.sdkgo.v1.GetTopologyResponse
+	7, // [7:8] is the sub-list for method output_type
+	6, // [6:7] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_topology_service_proto_init() }
@@ -579,6 +601,7 @@ func file_quorate_sdkgo_v1_topology_service_proto_init() {
 		return
 	}
 	file_quorate_sdkgo_v1_types_proto_init()
+	file_quorate_sdkgo_v1_topology_service_proto_msgTypes[5].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

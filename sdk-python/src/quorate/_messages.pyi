@@ -122,16 +122,18 @@ class Report(_message.Message):
     def __init__(self, coordinator: _Optional[str] = ..., acknowledgements: _Optional[int] = ..., primaries: _Optional[int] = ..., required: _Optional[int] = ..., nodes: _Optional[_Iterable[str]] = ..., fallbacks: _Optional[int] = ..., hinted: _Optional[_Iterable[str]] = ..., strict: _Optional[bool] = ..., alone: _Optional[bool] = ..., contested: _Optional[bool] = ..., overwrote: _Optional[bool] = ..., rewritten: _Optional[bool] = ...) -> None: ...
 
 class ReadOptions(_message.Message):
-    __slots__ = ("consistency", "r", "pr", "mode")
+    __slots__ = ("consistency", "r", "pr", "mode", "blocking_repair")
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     R_FIELD_NUMBER: _ClassVar[int]
     PR_FIELD_NUMBER: _ClassVar[int]
     MODE_FIELD_NUMBER: _ClassVar[int]
+    BLOCKING_REPAIR_FIELD_NUMBER: _ClassVar[int]
     consistency: Consistency
     r: int
     pr: int
     mode: Mode
-    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., r: _Optional[int] = ..., pr: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ...) -> None: ...
+    blocking_repair: bool
+    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., r: _Optional[int] = ..., pr: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., blocking_repair: _Optional[bool] = ...) -> None: ...
 
 class WriteOptions(_message.Message):
     __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time")
@@ -274,18 +276,20 @@ class IncrementResponse(_message.Message):
     def __init__(self, value: _Optional[int] = ..., version: _Optional[int] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
 
 class UpdateSetRequest(_message.Message):
-    __slots__ = ("bucket", "key", "add", "remove", "options")
+    __slots__ = ("bucket", "key", "add", "remove", "options", "add_expire_times")
     BUCKET_FIELD_NUMBER: _ClassVar[int]
     KEY_FIELD_NUMBER: _ClassVar[int]
     ADD_FIELD_NUMBER: _ClassVar[int]
     REMOVE_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    ADD_EXPIRE_TIMES_FIELD_NUMBER: _ClassVar[int]
     bucket: str
     key: bytes
     add: _containers.RepeatedScalarFieldContainer[bytes]
     remove: _containers.RepeatedScalarFieldContainer[bytes]
     options: WriteOptions
-    def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., add: _Optional[_Iterable[bytes]] = ..., remove: _Optional[_Iterable[bytes]] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ...) -> None: ...
+    add_expire_times: _containers.RepeatedCompositeFieldContainer[Timestamp]
+    def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., add: _Optional[_Iterable[bytes]] = ..., remove: _Optional[_Iterable[bytes]] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ..., add_expire_times: _Optional[_Iterable[_Union[Timestamp, _Mapping]]] = ...) -> None: ...
 
 class UpdateSetResponse(_message.Message):
     __slots__ = ("report",)
@@ -543,7 +547,7 @@ class Topology(_message.Message):
         weight: float
         def __init__(self, id: _Optional[str] = ..., client_address: _Optional[str] = ..., admin_address: _Optional[str] = ..., datacenter: _Optional[str] = ..., rack: _Optional[str] = ..., host: _Optional[str] = ..., reachable: _Optional[bool] = ..., weight: _Optional[float] = ...) -> None: ...
     class Bucket(_message.Message):
-        __slots__ = ("name", "id", "n", "r", "w", "type", "first_version")
+        __slots__ = ("name", "id", "n", "r", "w", "type", "first_version", "expires_by_default")
         NAME_FIELD_NUMBER: _ClassVar[int]
         ID_FIELD_NUMBER: _ClassVar[int]
         N_FIELD_NUMBER: _ClassVar[int]
@@ -551,6 +555,7 @@ class Topology(_message.Message):
         W_FIELD_NUMBER: _ClassVar[int]
         TYPE_FIELD_NUMBER: _ClassVar[int]
         FIRST_VERSION_FIELD_NUMBER: _ClassVar[int]
+        EXPIRES_BY_DEFAULT_FIELD_NUMBER: _ClassVar[int]
         name: str
         id: int
         n: int
@@ -558,7 +563,8 @@ class Topology(_message.Message):
         w: int
         type: BucketType
         first_version: int
-        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., r: _Optional[int] = ..., w: _Optional[int] = ..., type: _Optional[_Union[BucketType, str]] = ..., first_version: _Optional[int] = ...) -> None: ...
+        expires_by_default: bool
+        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., r: _Optional[int] = ..., w: _Optional[int] = ..., type: _Optional[_Union[BucketType, str]] = ..., first_version: _Optional[int] = ..., expires_by_default: _Optional[bool] = ...) -> None: ...
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     LOG2_SLOTS_FIELD_NUMBER: _ClassVar[int]
@@ -598,12 +604,14 @@ class Limits(_message.Message):
     def __init__(self, max_key_bytes: _Optional[int] = ..., max_record_bytes: _Optional[int] = ..., max_message_bytes: _Optional[int] = ..., max_operations: _Optional[int] = ...) -> None: ...
 
 class GetTopologyResponse(_message.Message):
-    __slots__ = ("topology", "limits")
+    __slots__ = ("topology", "limits", "time")
     TOPOLOGY_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
     topology: Topology
     limits: Limits
-    def __init__(self, topology: _Optional[_Union[Topology, _Mapping]] = ..., limits: _Optional[_Union[Limits, _Mapping]] = ...) -> None: ...
+    time: Timestamp
+    def __init__(self, topology: _Optional[_Union[Topology, _Mapping]] = ..., limits: _Optional[_Union[Limits, _Mapping]] = ..., time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
 
 class ErrorInfo(_message.Message):
     __slots__ = ("reason", "domain", "metadata")

@@ -103,7 +103,7 @@ class Feed<T> {
 }
 
 function readExisting(session: Session, scope: Scope, filters: Filters, pageToken: Uint8Array): Promise<ScanResponse> {
-  const options = { consistency: Consistency.QUORUM, mode: Mode.STRICT };
+  const options = { consistency: Consistency.QUORUM, mode: Mode.STRICT, blockingRepair: false };
   const message = {
     ...filters,
     options,

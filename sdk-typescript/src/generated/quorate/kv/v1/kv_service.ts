@@ -13,6 +13,7 @@ export interface ReadOptions {
   r?: number | undefined;
   pr?: number | undefined;
   mode: Mode;
+  blockingRepair: boolean;
 }
 
 export interface WriteOptions {
@@ -101,6 +102,7 @@ export interface UpdateSetRequest {
   add: Uint8Array[];
   remove: Uint8Array[];
   options?: WriteOptions | undefined;
+  addExpireTimes: Timestamp[];
 }
 
 export interface UpdateSetResponse {
@@ -194,7 +196,7 @@ export interface PipelineResponse_Outcome {
 }
 
 function createBaseReadOptions(): ReadOptions {
-  return { consistency: 0, r: undefined, pr: undefined, mode: 0 };
+  return { consistency: 0, r: undefined, pr: undefined, mode: 0, blockingRepair: false };
 }
 
 export const ReadOptions: MessageFns<ReadOptions> = {
@@ -210,6 +212,9 @@ export const ReadOptions: MessageFns<ReadOptions> = {
     }
     if (message.mode !== 0) {
       writer.uint32(32).int32(message.mode);
+    }
+    if (message.blockingRepair !== false) {
+      writer.uint32(40).bool(message.blockingRepair);
     }
     return writer;
   },
@@ -257,6 +262,14 @@ export const ReadOptions: MessageFns<ReadOptions> = {
             }
 
             message.mode = reader.int32() as any;
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.blockingRepair = reader.bool();
             continue;
           }
         }
@@ -1212,7 +1225,7 @@ export const IncrementResponse: MessageFns<IncrementResponse> = {
 };
 
 function createBaseUpdateSetRequest(): UpdateSetRequest {
-  return { bucket: "", key: new Uint8Array(0), add: [], remove: [], options: undefined };
+  return { bucket: "", key: new Uint8Array(0), add: [], remove: [], options: undefined, addExpireTimes: [] };
 }
 
 export const UpdateSetRequest: MessageFns<UpdateSetRequest> = {
@@ -1231,6 +1244,9 @@ export const UpdateSetRequest: MessageFns<UpdateSetRequest> = {
     }
     if (message.options !== undefined) {
       WriteOptions.encode(message.options, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.addExpireTimes) {
+      Timestamp.encode(v!, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -1286,6 +1302,14 @@ export const UpdateSetRequest: MessageFns<UpdateSetRequest> = {
             }
 
             message.options = WriteOptions.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.addExpireTimes.push(Timestamp.decode(reader, reader.uint32()));
             continue;
           }
         }

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { Timestamp } from "../../../google/protobuf/timestamp.js";
 import { BucketType } from "./types.js";
 
 export interface Topology {
@@ -36,6 +37,7 @@ export interface Topology_Bucket {
   w: number;
   type: BucketType;
   firstVersion: bigint;
+  expiresByDefault?: boolean | undefined;
 }
 
 export interface GetTopologyRequest {
@@ -52,6 +54,7 @@ export interface Limits {
 export interface GetTopologyResponse {
   topology?: Topology | undefined;
   limits?: Limits | undefined;
+  time?: Timestamp | undefined;
 }
 
 function createBaseTopology(): Topology {
@@ -348,7 +351,7 @@ export const Topology_Node: MessageFns<Topology_Node> = {
 };
 
 function createBaseTopology_Bucket(): Topology_Bucket {
-  return { name: "", id: 0, n: 0, r: 0, w: 0, type: 0, firstVersion: 0n };
+  return { name: "", id: 0, n: 0, r: 0, w: 0, type: 0, firstVersion: 0n, expiresByDefault: undefined };
 }
 
 export const Topology_Bucket: MessageFns<Topology_Bucket> = {
@@ -376,6 +379,9 @@ export const Topology_Bucket: MessageFns<Topology_Bucket> = {
         throw new globalThis.Error("value provided for field message.firstVersion of type uint64 too large");
       }
       writer.uint32(56).uint64(message.firstVersion);
+    }
+    if (message.expiresByDefault !== undefined) {
+      writer.uint32(64).bool(message.expiresByDefault);
     }
     return writer;
   },
@@ -447,6 +453,14 @@ export const Topology_Bucket: MessageFns<Topology_Bucket> = {
             }
 
             message.firstVersion = reader.uint64() as bigint;
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.expiresByDefault = reader.bool();
             continue;
           }
         }
@@ -591,7 +605,7 @@ export const Limits: MessageFns<Limits> = {
 };
 
 function createBaseGetTopologyResponse(): GetTopologyResponse {
-  return { topology: undefined, limits: undefined };
+  return { topology: undefined, limits: undefined, time: undefined };
 }
 
 export const GetTopologyResponse: MessageFns<GetTopologyResponse> = {
@@ -601,6 +615,9 @@ export const GetTopologyResponse: MessageFns<GetTopologyResponse> = {
     }
     if (message.limits !== undefined) {
       Limits.encode(message.limits, writer.uint32(18).fork()).join();
+    }
+    if (message.time !== undefined) {
+      Timestamp.encode(message.time, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -632,6 +649,14 @@ export const GetTopologyResponse: MessageFns<GetTopologyResponse> = {
             }
 
             message.limits = Limits.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.time = Timestamp.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -128,7 +128,8 @@ final class ClientGate {
                 get.mode() == null ? bucket.readMode() : get.mode(),
                 localQuorum,
                 touchMillis,
-                get.r().isEmpty() ? get.consistency() : null);
+                get.r().isEmpty() ? get.consistency() : null,
+                get.blockingRepair());
     }
 
     WriteCommand check(ClientWrite write, KeyHash hash, Key key) throws RefusedException {

@@ -49,6 +49,16 @@ final class ExpiryChecks {
                                 + " has no default. Nothing was written: give the increment a TTL");
             }
         }
+        if (write.mutation() instanceof Mutation.SetUpdate update
+                && !update.addExpirySeconds().isEmpty()) {
+            gate.require(Feature.EXACT_EXPIRY, "add_expire_times");
+            if (update.addExpirySeconds().size() != update.add().size()) {
+                throw ClientGate.invalid(
+                        "add_expire_times",
+                        "it has " + update.addExpirySeconds().size() + " times for " + update.add().size()
+                                + " added items. Nothing was written: give one time for each item, or none");
+            }
+        }
         return expiry;
     }
 

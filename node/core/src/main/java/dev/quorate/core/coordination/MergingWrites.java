@@ -218,8 +218,10 @@ final class MergingWrites {
         List<Sibling> written = new ArrayList<>();
         Predicate<Bytes> superseded = item -> true;
         if (command.mutation() instanceof Mutation.SetUpdate update) {
+            update.expiriesWithin(expiry)
+                    .forEach((item, end) ->
+                            written.add(new Sibling(mint.mint(), time, Sibling.Content.VALUE, item, end)));
             Set<Bytes> named = new TreeSet<>(update.add());
-            named.forEach(item -> written.add(new Sibling(mint.mint(), time, Sibling.Content.VALUE, item, expiry)));
             named.addAll(update.remove());
             superseded = named::contains;
         }

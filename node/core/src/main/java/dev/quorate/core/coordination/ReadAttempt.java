@@ -422,11 +422,13 @@ final class ReadAttempt {
     private boolean repairsBeforeAnswers() {
         Bucket bucket = local.keyspace().bucketOf(key);
         // A touch sends nothing if the expiry is late enough, and that may be so on one owner only.
-        return command.touchSeconds() > 0 || bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING;
+        return command.touchSeconds() > 0
+                || command.blockingRepair()
+                || bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING;
     }
 
     /**
-     * If the bucket requires it, or the answer cannot carry all values. In the latter case the context does not
+     * If the bucket or the client requires it, or the answer cannot carry all values. In the latter case the context does not
      * cover the values that the missing siblings replaced, so a stale replica that coordinated the client's next
      * write would show those again.
      */

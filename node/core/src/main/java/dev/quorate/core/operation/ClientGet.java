@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mode null for the bucket's default
  * @param touch the life that each expiring value shall have left; null for a plain read
+ * @param blockingRepair whether the answer waits until the replicas that were read hold it
  */
 public record ClientGet(
         String bucket,
@@ -20,7 +21,20 @@ public record ClientGet(
         OptionalInt r,
         OptionalInt pr,
         @Nullable Mode mode,
-        @Nullable Duration touch) {
+        @Nullable Duration touch,
+        boolean blockingRepair) {
+    /** With the bucket's read repair. */
+    public ClientGet(
+            String bucket,
+            Bytes key,
+            Consistency consistency,
+            OptionalInt r,
+            OptionalInt pr,
+            @Nullable Mode mode,
+            @Nullable Duration touch) {
+        this(bucket, key, consistency, r, pr, mode, touch, false);
+    }
+
     /** A plain read. */
     public ClientGet(
             String bucket, Bytes key, Consistency consistency, OptionalInt r, OptionalInt pr, @Nullable Mode mode) {

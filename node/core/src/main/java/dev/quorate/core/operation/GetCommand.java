@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code r} from its own ring
  * @param touchMillis 0 for a plain read
  * @param level from which {@code r} was computed, and is computed again if the replicas were raised; null if the client gave a number
+ * @param blockingRepair whether the answer waits until {@code r} replicas hold it, whatever the bucket's setting is
  */
 public record GetCommand(
         Key key,
@@ -20,7 +21,14 @@ public record GetCommand(
         Mode mode,
         boolean localQuorum,
         long touchMillis,
-        @Nullable Consistency level) {
+        @Nullable Consistency level,
+        boolean blockingRepair) {
+    /** With the bucket's read repair. */
+    public GetCommand(
+            Key key, int r, int pr, Mode mode, boolean localQuorum, long touchMillis, @Nullable Consistency level) {
+        this(key, r, pr, mode, localQuorum, touchMillis, level, false);
+    }
+
     /** With a number as R. */
     public GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum, long touchMillis) {
         this(key, r, pr, mode, localQuorum, touchMillis, null);

@@ -3,6 +3,8 @@ package dev.quorate.core.operation;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A write that changes what a key holds, where a put or delete replaces it. */
@@ -40,10 +42,29 @@ public sealed interface Mutation {
         }
     }
 
-    /** Changes a set. An item may occur twice, and one that is in both lists is added. */
-    record SetUpdate(List<Bytes> add, List<Bytes> remove) implements Mutation {
+    /**
+     * Changes a set. An item may occur twice, and one that is in both lists is added.
+     *
+     * @param addExpirySeconds empty, or for each item of {@code add} the second since 2020 at which it expires at the latest
+     */
+    record SetUpdate(List<Bytes> add, List<Bytes> remove, List<Integer> addExpirySeconds) implements Mutation {
         /** Of a set, and of each list. */
         public static final int MAX_ITEMS = 1000;
+
+        /** All added items get the expiry of the write. */
+        public SetUpdate(List<Bytes> add, List<Bytes> remove) {
+            this(add, remove, List.of());
+        }
+
+        /** The added items in ascending order, each with its expiry. An item that occurs twice gets the later one. */
+        public SortedMap<Bytes, Integer> expiriesWithin(int expirySecondsOfWrite) {
+            SortedMap<Bytes, Integer> expiries = new TreeMap<>();
+            for (int i = 0; i < add.size(); i++) {
+                int own = addExpirySeconds.isEmpty() ? expirySecondsOfWrite : addExpirySeconds.get(i);
+                expiries.merge(add.get(i), Math.min(own, expirySecondsOfWrite), Math::max);
+            }
+            return expiries;
+        }
 
         @Override
         public int bytes() {
@@ -61,6 +82,8 @@ public sealed interface Mutation {
             ByteWriter out = new ByteWriter(64);
             out.varint(add.size());
             add.forEach(out::sized);
+            out.varint(addExpirySeconds.size());
+            addExpirySeconds.forEach(out::varint);
             remove.forEach(out::sized);
             return out.bytes();
         }

@@ -45,7 +45,7 @@ public enum Feature {
     RUNS(7),
     /** Buckets can have a change feed. */
     CHANGES(7),
-    /** Linearizable values expire to the millisecond, a write can name the time of its expiry, and an increment can give a number one. */
+    /** Linearizable values expire to the millisecond, a write can name the time of its expiry or that of each item, and an increment can give a number one. */
     EXACT_EXPIRY(8),
     /** The ring remembers where the versions of dropped linearizable buckets began. */
     DROPPED_VERSIONS(8);

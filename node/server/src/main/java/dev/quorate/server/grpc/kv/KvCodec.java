@@ -78,7 +78,8 @@ public final class KvCodec {
                 count(options.hasR(), options.getR()),
                 count(options.hasPr(), options.getPr()),
                 mode(options.getMode()),
-                touch));
+                touch,
+                options.getBlockingRepair()));
     }
 
     static Result<ClientScan> scan(ScanRequest request) {
@@ -188,7 +189,11 @@ public final class KvCodec {
 
     static Result<ClientWrite> updateSet(UpdateSetRequest request) {
         Mutation update = new Mutation.SetUpdate(
-                ProtoValues.copies(request.getAddList()), ProtoValues.copies(request.getRemoveList()));
+                ProtoValues.copies(request.getAddList()),
+                ProtoValues.copies(request.getRemoveList()),
+                request.getAddExpireTimesList().stream()
+                        .map(time -> ExpiryTimes.secondsOf(millisOf(time)))
+                        .toList());
         return write(
                 request.getBucket(), request.getKey(), Bytes.EMPTY, update, ByteString.EMPTY, request.getOptions());
     }

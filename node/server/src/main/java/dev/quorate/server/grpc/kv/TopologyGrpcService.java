@@ -58,6 +58,9 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
         if (request.getKnownEpoch() != epoch()) {
             response.setTopology(topology());
         }
+        if (node.time().isKnown()) {
+            response.setTime(ProtoValues.timestamp(node.time().wallMillis()));
+        }
         Answers.send(observer, response.build());
     }
 
@@ -76,6 +79,7 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
                         .setR(bucket.r())
                         .setW(bucket.w())
                         .setType(KvCodec.type(bucket))
+                        .setExpiresByDefault(bucket.expireAfterSeconds() != 0 || bucket.longestLifeSeconds() != 0)
                         .setFirstVersion(bucket.firstVersion()));
             }
         }

@@ -165,7 +165,8 @@ final class PeerCodec {
                                 mode(get.getSloppy()),
                                 get.getLocalQuorum(),
                                 touchMillis(get),
-                                QuorumLevelCodec.level(get.getLevel())),
+                                QuorumLevelCodec.level(get.getLevel()),
+                                get.getBlockingRepair()),
                         get.getRowEpoch(),
                         get.getForLineage());
             }
@@ -443,6 +444,7 @@ final class PeerCodec {
                 .setKey(key(command.key()))
                 .setR(command.r())
                 .setPr(command.pr())
+                .setBlockingRepair(command.blockingRepair())
                 .setTouchSeconds(command.touchSeconds())
                 .setEarlyMillis(ExpiryTimes.millisToWholeSecond(command.touchMillis()))
                 .setSloppy(command.mode() == Mode.SLOPPY)
@@ -487,6 +489,7 @@ final class PeerCodec {
         } else if (command.mutation() instanceof Mutation.SetUpdate update) {
             update.add().forEach(item -> message.addAdd(ProtoValues.wrap(item)));
             update.remove().forEach(item -> message.addRemove(ProtoValues.wrap(item)));
+            message.addAllAddExpirySeconds(update.addExpirySeconds());
         }
         if (command.seen() != null) {
             message.setContext(ProtoValues.wrap(command.seen().encoded()));
@@ -525,10 +528,16 @@ final class PeerCodec {
         if (message.hasAmount()) {
             return new Mutation.Increment(message.getAmount(), message.getEnsureExpiry());
         }
+        int expiries = message.getAddExpirySecondsCount();
+        Check.argument(expiries == 0 || expiries == message.getAddCount(), "not one expiry for each added item");
         return message.getAddCount() + message.getRemoveCount() == 0
                 ? null
                 : new Mutation.SetUpdate(
-                        ProtoValues.copies(message.getAddList()), ProtoValues.copies(message.getRemoveList()));
+                        ProtoValues.copies(message.getAddList()),
+                        ProtoValues.copies(message.getRemoveList()),
+                        message.getAddExpirySecondsList().stream()
+                                .map(PeerCodec::positive)
+                                .toList());
     }
 
     private static Sibling.Content kind(ForwardWrite message) {
