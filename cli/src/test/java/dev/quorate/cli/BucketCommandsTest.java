@@ -193,7 +193,7 @@ class BucketCommandsTest {
         Run run = kvctl("bucket copy carts to -o json");
 
         assertThat(run.exitCode()).isEqualTo(9);
-        assertThat(run.out()).isEqualTo("{\"copied\":2,\"same\":0,\"expired\":0,\"different\":1,\"failed\":0}\n");
+        assertThat(run.out()).isEqualTo("{\"copied\":2,\"same\":0,\"expired\":0,\"different\":1,\"failed\":0,\"unconfirmed\":0}\n");
         assertThat(run.err()).contains("not copied: bob", "--overwrite");
         assertThat(node.values("to", "alice")).containsExactly("book", "lamp");
         assertThat(node.values("to", "bob")).containsExactly("newer");
@@ -217,11 +217,11 @@ class BucketCommandsTest {
     void copyContinuesAfterTheLastPageThatItStored() {
         node.add("to");
         node.pagesLeft = 1;
-        Run failed = kvctl("bucket copy carts to");
+        Run failed = kvctl("bucket copy carts to --retries 0");
         assertThat(failed.exitCode()).isEqualTo(5);
         assertThat(failed.err()).contains("so far: 2 keys copied");
 
-        String command = failed.err().substring(failed.err().indexOf("bucket copy carts to --resume "));
+        String command = failed.err().substring(failed.err().indexOf("bucket copy carts to --retries 0 --resume "));
         assertThat(kvctl(command.strip())).isEqualTo(new Run(0, "1 key copied\n", ""));
     }
 

@@ -6,6 +6,7 @@ import static dev.quorate.cli.FakeLinkedCluster.unary;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
 import dev.quorate.proto.admin.v1.BlindWrites;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
@@ -46,6 +47,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -71,6 +73,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -97,6 +100,8 @@ final class FakeBuckets implements AutoCloseable {
     final Map<String, User> users = new ConcurrentSkipListMap<>();
     /** By key: the error of its next put among many. */
     final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
+    /** Keys whose next put among many is stored, and answered with an unknown outcome. */
+    final Set<String> unacknowledged = ConcurrentHashMap.newKeySet();
     /** By key: the error of its reads. */
     final Map<String, StatusRuntimeException> unreadable = new ConcurrentHashMap<>();
     /** The peer n2 in the next answers about repair; the last one stays. */
@@ -107,6 +112,8 @@ final class FakeBuckets implements AutoCloseable {
 
     volatile int level = 3;
     volatile int replicas = 3;
+    /** How far the cluster's time is ahead of the test's clock. */
+    volatile long secondsAhead;
     /** Scans that include this bucket fail. */
     volatile String unavailableBucket = "";
 
@@ -124,6 +131,9 @@ final class FakeBuckets implements AutoCloseable {
     final AtomicInteger putsLeft = new AtomicInteger(Integer.MAX_VALUE);
     /** Whether the administration port refuses this user. */
     volatile boolean denies;
+
+    /** Of the latest read among many. */
+    volatile ReadOptions readOptions = ReadOptions.getDefaultInstance();
 
     volatile Report report = FakeNode.report();
     volatile GetClusterResponse collection = GetClusterResponse.getDefaultInstance();
@@ -251,9 +261,11 @@ final class FakeBuckets implements AutoCloseable {
                 .setAdminAddress(adminAddress.isEmpty() ? endpoint() : adminAddress)
                 .setReachable(true);
         buckets.forEach(
-                (name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId()));
+                (name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId())
+.setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
+                .setTime(Timestamps.fromMillis(System.currentTimeMillis() + 1000 * secondsAhead))
                 .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))
                 .build();
     }
@@ -375,6 +387,7 @@ final class FakeBuckets implements AutoCloseable {
     private Outcome.Builder outcome(Operation operation) {
         Outcome.Builder outcome = Outcome.newBuilder().setId(operation.getId());
         if (operation.hasGet()) {
+            readOptions = operation.getGet().getOptions();
             MultiGetResponse.Builder read =
                     outcome(operation.getGet().getBucket(), operation.getGet().getKey());
             return read.hasError() ? outcome.setError(read.getError()) : outcome.setGet(read.getResponse());
@@ -427,6 +440,10 @@ final class FakeBuckets implements AutoCloseable {
                 && !siblings(put.getBucket(), put.getKey()).isEmpty()) {
             refusal = FakeNode.refusal(Status.Code.ABORTED, "PRECONDITION_FAILED", "the key has a value");
         }
+        if (refusal == null && unacknowledged.remove(put.getKey().toStringUtf8())) {
+            put(put);
+            refusal = FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered");
+        }
         return refusal == null
                 ? MultiWriteResponse.newBuilder().setPut(put(put))
                 : MultiWriteResponse.newBuilder().setError(StatusProto.fromThrowable(refusal));
@@ -441,7 +458,9 @@ final class FakeBuckets implements AutoCloseable {
                         .filter(sibling -> !seen.isEmpty() && !seen.contains("," + sibling.getVersionId() + ","))
                         .toList());
         Sibling.Builder sibling = Sibling.newBuilder().setValue(put.getValue());
-        if (put.getOptions().getKeptExpiry().hasExpireTime()) {
+        if (put.getOptions().hasExpireTime()) {
+            sibling.setExpireTime(put.getOptions().getExpireTime());
+        } else if (put.getOptions().getKeptExpiry().hasExpireTime()) {
             sibling.setExpireTime(put.getOptions().getKeptExpiry().getExpireTime());
         } else if (put.getOptions().hasExpireAfter()) {
             sibling.getExpireTimeBuilder()

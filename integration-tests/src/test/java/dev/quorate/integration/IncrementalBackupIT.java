@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes chains of backups of every bucket type, and restores them. {@code -Dbackup.full=true} gives the sizes and rates for a million keys. */
+/** Makes chains of backups of every bucket type, and restores them, also beside imports and copies. {@code -Dbackup.full=true} gives the sizes and rates for a million keys. */
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
@@ -126,6 +126,19 @@ final class IncrementalBackupIT {
         // Like a run that was interrupted at its very end.
         kvctl("backup restore @day0 @day1 @day2 --resume");
         assertThat(TYPES.stream().map(this::content)).isEqualTo(source);
+    }
+
+    @Test
+    void importsCopiesAndRestoresTreatEachEarlierStateAsTheModelSays() throws IOException {
+        BulkData data = new BulkData(cluster, client, folder.resolve("table"));
+        for (String type : TYPES) {
+            new BulkTable(data, type).check();
+        }
+    }
+
+    @Test
+    void importsCopiesAndRestoresEqualTheirSourceAlthoughANodeIsKilled() throws Exception {
+        new BulkTrial(cluster, new BulkData(cluster, client, folder.resolve("trial")), Trial.SEED).check();
     }
 
     /** On each day a key stays, is deleted, or is written with or without an expiry. The 64 keys have every sequence of three days. */

@@ -4,15 +4,18 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.cli.bucket.BucketWarnings;
 import dev.quorate.cli.bucket.FirstVersions;
+import dev.quorate.cli.bulk.BulkTarget;
+import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
+import dev.quorate.cli.bulk.ReadBack;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
@@ -29,6 +32,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +52,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Needs an administrator. It verifies the backup first, and creates the buckets that are missing. A bucket that had all"
                     + " replicas of its cluster gets all of this one. Siblings stay"
-                    + " siblings, and values keep their time of expiry. Without --bucket it also adds the users that the cluster lacks, with"
+                    + " siblings, and values keep their time of expiry. A bucket that exists gets the settings of the backup, and each change is printed."
+                    + " Without --bucket it also adds the users that the cluster lacks, with"
                     + " their tokens. If the command stops early, the same command continues. Exits with 9 if some keys were not written.",
             "",
             "Examples:",
@@ -75,8 +81,17 @@ final class BackupRestoreCommand extends KvctlCommand {
     @Option(
             names = "--resume",
             description =
-                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values stay as they are, except in buckets that an increment changes; keys and siblings that were deleted come back.")
+                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values or expiries stay as they are, except in buckets that an increment changes; keys and siblings that were deleted come back.")
     private boolean resume;
+
+    @Option(names = "--keep-settings", description = "Leave the settings of buckets that exist as they are.")
+    private boolean keepSettings;
+
+    @Option(
+            names = "--all-owners",
+            description =
+                    "With --resume: read each key from all its owners, to find also what only a crashed node has stored.")
+    private boolean allOwners;
 
     @Mixin
     private Pace pace;
@@ -90,6 +105,7 @@ final class BackupRestoreCommand extends KvctlCommand {
     protected ExitCode run() throws IOException, InterruptedException {
         Workers workers = new Workers(pace.threads(HashRange.COUNT), this::say);
         CommandFailure.require(as == null || chosen.size() == 1, "--as needs exactly one --bucket");
+        CommandFailure.require(resume || !allOwners, "--all-owners needs --resume");
         if (as != null) {
             BucketChanges.checkName(as);
         }
@@ -99,6 +115,10 @@ final class BackupRestoreCommand extends KvctlCommand {
         List<Endpoint> endpoints = Endpoint.of(options());
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
             Levels.requireLifecycle(admin.topology(), "backup restore");
+            if (keepSettings) {
+                // Earlier nodes would give a bucket's default expiry to values that have none.
+                Levels.requireRunsAndChanges(admin.topology(), "--keep-settings");
+            }
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
             targets.values().forEach(target -> target.requireType(admin.topology()));
             List<Piece> pieces = chain.pieces(targets.keySet());
@@ -107,9 +127,16 @@ final class BackupRestoreCommand extends KvctlCommand {
                     UserFolders.state(terminal()),
                     backup.manifest().getId() + admin.topology().getClusterId() + targets.keySet() + as,
                     this::say);
-            Set<String> empty = check(chain, pieces, endpoints, journal, workers);
+            TimedTopology cluster;
+            try (RotatingConnection first = connect(endpoints)) {
+                cluster = first.patiently(TimedTopology::of);
+            }
+            Set<String> empty = check(chain, pieces, endpoints, cluster, journal, workers);
+            if (allOwners) {
+                journal.forgetParts();
+            }
             try {
-                List<Bucket> buckets = prepare(admin, backup, journal);
+                SortedMap<String, Bucket> buckets = prepare(admin, backup, journal);
                 long keysBefore = pieces.stream()
                         .filter(journal::isDone)
                         .mapToLong(Piece::keys)
@@ -119,7 +146,8 @@ final class BackupRestoreCommand extends KvctlCommand {
                     total.same(keysBefore);
                 }
                 String all = Quantities.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
-                new RestoreWriter(targets, empty, changed, admin.topology(), () -> connect(endpoints), pace, total)
+                BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
+                new RestoreWriter(forWrites(cluster, buckets, changed), empty, writer, () -> connect(endpoints), pace, total)
                         .write(
                                 pieces.stream()
                                         .filter(piece -> !journal.isDone(piece))
@@ -127,14 +155,15 @@ final class BackupRestoreCommand extends KvctlCommand {
                                 workers,
                                 journal,
                                 () -> "so far, of " + all + ": " + total.line("written") + pace.remark());
-                for (Bucket bucket : buckets) {
+                long unconfirmed = writer.settle(endpoints, options().timeout());
+                for (Bucket bucket : reconfigured(buckets)) {
                     pace.patiently(() -> BucketChanges.update(admin, bucket.getName(), bucket.getSettings()));
                 }
                 List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
                 journal.delete();
-                report(backup, users);
+                report(backup, users, unconfirmed);
                 chain.warnOfMissingData(this::say);
-                BucketWarnings.of(admin, buckets).forEach(this::say);
+                BucketWarnings.of(admin, List.copyOf(buckets.values())).forEach(this::say);
             } catch (CommandFailure failure) {
                 say("so far: " + total.line("written"));
                 throw new CommandFailure(failure.exitCode(), failure.text(), journal.howToContinue(), failure);
@@ -172,15 +201,14 @@ final class BackupRestoreCommand extends KvctlCommand {
 
     /** @return the names in the backup of the buckets that are missing or empty here */
     private Set<String> check(
-            BackupChain chain, List<Piece> pieces, List<Endpoint> endpoints, RestoreJournal journal, Workers workers)
+            BackupChain chain, List<Piece> pieces, List<Endpoint> endpoints, TimedTopology topology, RestoreJournal journal, Workers workers)
             throws IOException, InterruptedException {
-        Demands demands = new Demands();
+        Demands demands = new Demands(topology.now());
         chain.verify(pieces, workers, demands::add);
         Set<String> written = BackupChain.bucketsOf(pieces.stream().filter(journal::isDone));
         Set<String> empty = new HashSet<>();
         try (RotatingConnection cluster = connect(endpoints)) {
-            demands.requireWithin(cluster.patiently(connection -> connection.call(Effect.READS, Stubs::getTopology))
-                    .getLimits());
+            demands.requireWithin(topology.limits());
             for (RestoreTarget target : targets.values()) {
                 target.requireFit(demands.longestLifeSeconds(target.saved().getName()));
                 Bucket present = target.present();
@@ -199,26 +227,46 @@ final class BackupRestoreCommand extends KvctlCommand {
         return empty;
     }
 
-    /** @return the buckets with the settings that they get at the end */
-    private List<Bucket> prepare(AdminConnection admin, Backup backup, RestoreJournal journal)
+    /** @return the buckets with the settings that they get at the end, by their names in the backup */
+    private SortedMap<String, Bucket> prepare(AdminConnection admin, Backup backup, RestoreJournal journal)
             throws InterruptedException {
-        List<Bucket> buckets = new ArrayList<>();
+        SortedMap<String, Bucket> buckets = new TreeMap<>();
         for (RestoreTarget target : targets.values()) {
             Bucket earlier = target.present() == null ? null : journal.earlier(target.present());
-            buckets.add(
-                    earlier == null
-                            ? pace.patiently(() -> target.prepare(admin, backup.replicas(), this::say))
+            buckets.put(
+                    target.saved().getName(),
+                    earlier == null || !earlier.hasSettings()
+                            ? pace.patiently(() -> target.prepare(admin, backup.replicas(), keepSettings, this::say))
                             : earlier);
         }
-        journal.begin(buckets);
-        for (Bucket bucket : buckets) {
+        List<Bucket> reconfigured = reconfigured(buckets);
+        // Settings that are kept stay out of the journal, so that a later run does not undo a change of them.
+        journal.begin(buckets.values().stream()
+                .map(bucket -> reconfigured.contains(bucket) ? bucket : bucket.toBuilder().clearSettings().build())
+                .toList());
+        for (Bucket bucket : reconfigured) {
             pace.patiently(() -> {
-                RestoreTarget.open(
-                        admin, bucket, backup.isIncrement(), options().timeout());
+                RestoreTarget.open(admin, bucket, options().timeout());
                 return bucket;
             });
         }
         return buckets;
+    }
+
+    /** All but those that keep their settings. If an interrupted run has begun to change them, this one completes that. */
+    private List<Bucket> reconfigured(SortedMap<String, Bucket> buckets) {
+        return buckets.values().stream()
+                .filter(bucket ->
+                        !keepSettings || targets.values().stream().noneMatch(target -> bucket.equals(target.present())))
+                .toList();
+    }
+
+    private Map<String, BulkTarget> forWrites(
+            TimedTopology cluster, SortedMap<String, Bucket> buckets, Set<String> changed) {
+        Map<String, BulkTarget> all = new TreeMap<>();
+        targets.forEach((name, target) -> all.put(
+                name, target.forWrites(cluster, Objects.requireNonNull(buckets.get(name)), changed.contains(name))));
+        return all;
     }
 
     private RotatingConnection connect(List<Endpoint> endpoints) {
@@ -255,10 +303,10 @@ final class BackupRestoreCommand extends KvctlCommand {
         return added;
     }
 
-    private void report(Backup backup, List<String> users) {
+    private void report(Backup backup, List<String> users, long unconfirmed) {
         List<String> names = targets.values().stream().map(RestoreTarget::name).toList();
         if (options().json()) {
-            JsonObject json = total.json();
+            JsonObject json = total.json(unconfirmed);
             json.add("buckets", Json.strings(names));
             json.add("users", Json.strings(users));
             if (backup.isIncrement()) {
@@ -268,6 +316,9 @@ final class BackupRestoreCommand extends KvctlCommand {
         } else {
             printLine(total.line("written to " + String.join(", ", names))
                     + (users.isEmpty() ? "" : "; " + Quantities.count(users.size(), "user") + " added"));
+        }
+        if (unconfirmed > 0) {
+            say(BulkWriter.warning(unconfirmed, "--resume --all-owners, before clients use the buckets"));
         }
         if (chosen.isEmpty() && backup.manifest().getOmittedBucketsCount() > 0) {
             say("warning: the backup was made without "

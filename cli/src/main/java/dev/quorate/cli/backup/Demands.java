@@ -11,9 +11,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** What the entries of a backup demand of the cluster that is to take them. Threads may share it. */
 final class Demands {
-    private final long nowSeconds = Instant.now().getEpochSecond();
+    private final long nowSeconds;
     private final Map<String, Long> longestLifeSeconds = new ConcurrentHashMap<>();
     private final AtomicLong largestRecordBytes = new AtomicLong();
+
+    Demands(Instant now) {
+        nowSeconds = now.getEpochSecond();
+    }
 
     void add(Entry entry) {
         for (Sibling sibling : entry.getSiblingsList()) {

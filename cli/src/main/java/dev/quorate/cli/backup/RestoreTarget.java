@@ -1,18 +1,20 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.bucket.FirstVersions;
-import dev.quorate.cli.bulk.CopyWrites;
+import dev.quorate.cli.bulk.BulkBucket;
+import dev.quorate.cli.bulk.BulkTarget;
+import dev.quorate.cli.bulk.OtherValues;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.RotatingConnection;
+import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
-import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
@@ -23,7 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bucket of a backup and the bucket that it goes into. While that is filled it has no default expiry, which would end the values that have none.
+ * One bucket of a backup and the bucket that it goes into. Unless that keeps its settings, it has no default expiry while it is filled: nodes of earlier
+ * releases would give it to the values that have none.
  *
  * @param saved as in the backup
  * @param present null if the cluster has no bucket of this name
@@ -62,8 +65,18 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         }
     }
 
-    CopyWrites writes(Topology topology) {
-        return new CopyWrites(name, type(), CopyWrites.Expiry.SAME_TIME, Levels.allowExactExpiry(topology));
+    /**
+     * @param bucket from {@link #prepare}
+     * @param changed whether the chain has changes for it. An interrupted run may have applied some, so other values are then no reason to leave a key
+     */
+    BulkTarget forWrites(TimedTopology cluster, Bucket bucket, boolean changed) {
+        Topology.Bucket quorums = Topology.Bucket.newBuilder()
+                .setName(name)
+                .setType(saved.getType())
+                .setN(bucket.getN())
+                .setW(bucket.getSettings().getW())
+                .build();
+        return BulkTarget.ofRestore(cluster, new BulkBucket(quorums), changed ? OtherValues.MIRROR : OtherValues.KEEP);
     }
 
     private TypeName type() {
@@ -112,9 +125,10 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
      * Creates the bucket if it is missing.
      *
      * @param formerReplicas of the cluster that was backed up
+     * @param keepSettings whether a bucket that exists keeps its own
      * @return the bucket with the settings that it gets at the end
      */
-    Bucket prepare(AdminConnection admin, int formerReplicas, Consumer<String> messages) {
+    Bucket prepare(AdminConnection admin, int formerReplicas, boolean keepSettings, Consumer<String> messages) {
         Bucket bucket = present == null ? create(admin, formerReplicas) : present;
         if (saved.getSettings().getLocal() && !bucket.getSettings().getLocal()) {
             messages.accept("warning: " + name + " exists and is not local, so links may carry the restored keys");
@@ -127,10 +141,6 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                         + " as in the backup, and keeps its own R and W");
             }
         }
-        if (settings.hasChanges() && !Levels.allowRunsAndChanges(admin.topology())) {
-            settings.clearChanges();
-            messages.accept(name + " gets no change feed, because the cluster needs 'kvctl cluster upgrade' for that");
-        }
         if (saved.getCompressed() && !bucket.getCompressed()) {
             messages.accept(name + " is not compressed: "
                     + (present != null
@@ -139,12 +149,36 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                                     ? "the backup lacks its dictionary"
                                     : "the cluster has no room for its dictionary, or needs 'kvctl cluster upgrade'"));
         }
+        if (keepSettings && present != null) {
+            return bucket;
+        }
+        if (settings.hasChanges() && !Levels.allowRunsAndChanges(admin.topology())) {
+            settings.clearChanges();
+            messages.accept(name + " gets no change feed, because the cluster needs 'kvctl cluster upgrade' for that");
+        }
         BucketSettings.Builder last = bucket.getSettings().toBuilder().mergeFrom(settings.build());
         // Only a backup by an administrator has all settings, and then says also that there is no default expiry.
         if (saved.getSettings().getBlindWritesValue() != 0) {
             last.setExpireAfter(saved.getSettings().getExpireAfter());
         }
-        return bucket.toBuilder().setSettings(last).build();
+        Bucket wanted = bucket.toBuilder().setSettings(last).build();
+        if (present != null) {
+            announce(present, wanted, messages);
+        }
+        return wanted;
+    }
+
+    private void announce(Bucket before, Bucket after, Consumer<String> messages) {
+        SettingsChange change = new SettingsChange(before.getSettings(), after.getSettings());
+        if (!change.isEmpty()) {
+            messages.accept("warning: " + name + " exists, and gets the settings of the backup: " + change.text()
+                    + ". To undo that after the restore: kvctl bucket set " + name + " " + change.undoOptions()
+                    + ". A restore with --keep-settings changes none");
+        }
+        if (before.getSettings().getExpireAfter().getSeconds() > 0
+                && after.getSettings().getExpireAfter().getSeconds() > 0) {
+            messages.accept(name + " has no default TTL until the restore has ended");
+        }
     }
 
     /** A local bucket is local from the start, so that no key leaves the cluster. */
@@ -174,18 +208,11 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         return BucketChanges.create(admin, wanted.clearDictionary().build());
     }
 
-    /**
-     * @param bucket from {@link #prepare}
-     * @param rewritten whether keys are written more than once, so that each read must find the write before it
-     */
-    static void open(AdminConnection admin, Bucket bucket, boolean rewritten, Duration patience)
-            throws InterruptedException {
+    /** @param bucket from {@link #prepare} */
+    static void open(AdminConnection admin, Bucket bucket, Duration patience) throws InterruptedException {
         BucketSettings.Builder filling =
                 BucketSettings.newBuilder().setExpireAfter(com.google.protobuf.Duration.getDefaultInstance());
         int majority = bucket.getN() / 2 + 1;
-        if (rewritten && TypeName.of(bucket.getType()) != TypeName.linearizable) {
-            filling.setR(majority).setW(majority).setReadMode(Mode.MODE_STRICT).setWriteMode(Mode.MODE_STRICT);
-        }
         // The R that the bucket gets at the end may count on it.
         if (bucket.getSettings().getW() > majority) {
             filling.setW(bucket.getSettings().getW());

@@ -2,14 +2,13 @@ package dev.quorate.cli.backup;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.backup.BackupChain.Piece;
+import dev.quorate.cli.bulk.BulkTarget;
+import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
-import dev.quorate.cli.bulk.CopyTarget;
-import dev.quorate.cli.bulk.CopyWrites;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
+import dev.quorate.cli.rows.Row;
 import dev.quorate.proto.backup.v1.Entry;
-import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -27,13 +25,11 @@ import java.util.stream.IntStream;
  *
  * @param targets by the name in the backup
  * @param empty the buckets that had no keys when this run began
- * @param changed the buckets for which the chain has changes
  */
 record RestoreWriter(
-        Map<String, RestoreTarget> targets,
+        Map<String, BulkTarget> targets,
         Set<String> empty,
-        Set<String> changed,
-        Topology topology,
+        BulkWriter writer,
         Supplier<RotatingConnection> connections,
         Pace pace,
         CopyTally total) {
@@ -68,7 +64,7 @@ record RestoreWriter(
                 RotatingConnection cluster = connections.get()) {
             for (List<Entry> page = nextPage(reader, wanted); !page.isEmpty(); page = nextPage(reader, wanted)) {
                 for (String bucket : piece.buckets()) {
-                    complete &= write(lastEntries(page, bucket), bucket, piece.holdsChanges(), cluster);
+                    complete &= write(lastRows(page, bucket), bucket, piece.holdsChanges(), cluster);
                 }
                 pace.spend(page.stream().mapToLong(Entry::getSerializedSize).sum());
             }
@@ -92,40 +88,30 @@ record RestoreWriter(
     }
 
     /** One for each key, because the writes of a page take effect in any order. */
-    private static List<ScanResponse.Entry> lastEntries(List<Entry> page, String bucket) {
-        Map<ByteString, ScanResponse.Entry> last = new LinkedHashMap<>();
+    private static List<Row> lastRows(List<Entry> page, String bucket) {
+        Row.Origin origin = new Row.Origin(bucket, 0);
+        Map<ByteString, Row> last = new LinkedHashMap<>();
         for (Entry entry : page) {
             if (entry.getBucket().equals(bucket)) {
-                last.put(
-                        entry.getKey(),
-                        ScanResponse.Entry.newBuilder()
-                                .setKey(entry.getKey())
-                                .addAllSiblings(entry.getSiblingsList())
-                                .build());
+                last.put(entry.getKey(), new Row(origin, bucket, null, entry.getKey(), entry.getSiblingsList()));
             }
         }
         return List.copyOf(last.values());
     }
 
-    private boolean write(List<ScanResponse.Entry> keys, String bucket, boolean areChanges, RotatingConnection cluster)
+    private boolean write(List<Row> rows, String bucket, boolean areChanges, RotatingConnection cluster)
             throws InterruptedException {
-        CopyWrites writes = Objects.requireNonNull(targets.get(bucket)).writes(topology);
-        AtomicBoolean absent = new AtomicBoolean(empty.contains(bucket));
-        // Only the attempt that succeeds counts.
-        CopyTally tally = cluster.patiently(connection -> {
-            CopyTally attempt = total.newPart();
-            // An interrupted run may have applied changes already, so other values are no reason to leave a key.
-            CopyTarget target = new CopyTarget(connection, topology, writes, changed.contains(bucket), attempt);
-            if (areChanges) {
-                target.apply(keys);
-            } else if (absent.getAndSet(false)) {
-                target.storeAbsent(keys);
+        BulkTarget target = Objects.requireNonNull(targets.get(bucket));
+        CopyTally tally = total.newPart();
+        try {
+            if (empty.contains(bucket) && !areChanges) {
+                writer.storeAbsent(cluster, target, rows, tally);
             } else {
-                target.store(keys);
+                writer.store(cluster, target, rows, tally);
             }
-            return attempt;
-        });
-        total.add(tally);
+        } finally {
+            total.add(tally);
+        }
         return tally.isComplete();
     }
 }

@@ -1,15 +1,21 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.bulk.BulkBucket;
+import dev.quorate.cli.bulk.BulkOptions;
+import dev.quorate.cli.bulk.BulkTarget;
+import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
-import dev.quorate.cli.bulk.CopyTarget;
-import dev.quorate.cli.bulk.CopyWrites;
+import dev.quorate.cli.bulk.OtherValues;
+import dev.quorate.cli.bulk.ReadBack;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.Pace;
+import dev.quorate.cli.connect.RotatingConnection;
+import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -21,29 +27,33 @@ import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Scans one bucket and gives each page to {@link CopyTarget}. */
+/** Scans one bucket and gives each page to {@link PageCopier}. */
 @Command(
         name = "copy",
         description = "Copy all keys of a bucket into another one, also of another cluster.",
         footer = {
             "",
-            "Concurrent values stay siblings, and values that expire keep their remaining life; others get"
-                    + " the default expiry of TO, if it has one. Keys that TO holds with the same values are not"
+            "Concurrent values stay siblings, and values that expire keep their time of expiry; others get"
+                    + " the default expiry of TO, if it has one. Keys that TO holds with the same values and expiries are not"
                     + " written again, so the command is safe to repeat. It deletes no key, and is no snapshot: it may"
                     + " miss writes that are made while it runs.",
             "",
             "If it stops early, standard error has the command that continues it. Exits with 9 if TO refused"
-                    + " some keys, or holds other values for them and --overwrite is not set.",
+                    + " some keys, or holds other values or expiries for them and --overwrite is not set.",
             "",
             "Examples:",
             "  kvctl bucket copy carts carts2",
+            "  kvctl bucket copy carts-friday carts --undelete",
             "  kvctl bucket copy carts carts --to-endpoints w1:7400,w2:7400"
         })
 final class BucketCopyCommand extends KvctlCommand {
@@ -83,14 +93,32 @@ final class BucketCopyCommand extends KvctlCommand {
             description = "A certificate with its key, for the cluster that has TO.")
     private @Nullable Path toCertificate;
 
-    @Option(names = "--overwrite", description = "Replace other values that TO holds for a key. Default: keep them.")
+    @Option(names = "--overwrite", description = "Replace other values or expiries that TO holds for a key. Default: keep them.")
     private boolean overwrite;
+
+    @Option(
+            names = "--undelete",
+            description =
+                    "FROM is a restored backup of TO: copy only the keys that TO lacks, and give no value the default expiry. A linearizable TO goes on with its own versions.")
+    private boolean undelete;
+
+    @Option(
+            names = "--all-owners",
+            description = "Read each key of TO from all its owners, to find also what only a crashed node has stored.")
+    private boolean allOwners;
 
     @Option(names = "--resume", paramLabel = "TOKEN", description = ScanPosition.RESUME)
     private @Nullable String resume;
 
+    @Mixin
+    private BulkOptions bulk;
+
+    private final CopyTally tally = new CopyTally(this::say);
+
     @Override
     protected ExitCode run() throws InterruptedException {
+        Pace pace = bulk.pace();
+        CommandFailure.require(!(undelete && overwrite), "--undelete and --overwrite exclude each other");
         BucketChanges.checkName(from);
         BucketChanges.checkName(to);
         CommandFailure.require(
@@ -103,33 +131,54 @@ final class BucketCopyCommand extends KvctlCommand {
                         targetCredentials(),
                         toEndpoints.stream().map(Endpoint::parse).toList());
         List<String> arguments = spec().root().commandLine().getParseResult().originalArgs();
-        CopyTally tally = new CopyTally(this::say);
-        try (ClusterConnection source =
-                        new ClusterConnection(sourceNodes, options().timeout());
-                ClusterConnection target =
-                        new ClusterConnection(targetNodes, options().timeout());
+        Duration timeout = options().timeout();
+        BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
+        long unconfirmed;
+        try (RotatingConnection source = new RotatingConnection(sourceNodes, timeout, pace);
+                RotatingConnection target = new RotatingConnection(targetNodes, timeout, pace);
                 ScanPosition position =
                         new ScanPosition(arguments, resume, terminal().err())) {
-            Topology targetTopology = target.topology();
-            CopyWrites writes = new CopyWrites(
-                    to,
-                    prepare(source.topology(), targetTopology, targetNodes),
-                    CopyWrites.Expiry.REMAINING_LIFE,
-                    Levels.allowExactExpiry(targetTopology));
+            TimedTopology targetCluster = topology(targetNodes);
+            TimedTopology sourceCluster = topology(sourceNodes);
+            OtherValues policy = undelete ? OtherValues.FILL : overwrite ? OtherValues.OVERWRITE : OtherValues.KEEP;
+            BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
+            PageCopier copier = new PageCopier(
+                    writer, BulkTarget.ofCopy(targetCluster, copy, policy), targetCluster.topology(), tally);
+            // If FROM is not listed, the scan's error says why.
+            Topology.Bucket original = Objects.requireNonNullElse(
+                    sourceCluster.bucket(from),
+                    Topology.Bucket.newBuilder().setName(from).build());
             try {
-                copy(source, new CopyTarget(target, targetTopology, writes, overwrite, tally), position, tally);
+                copy(source, new BulkBucket(original).scanRequest(), copier, target, position);
+                unconfirmed = writer.settle(targetNodes, timeout);
             } catch (CommandFailure failure) {
                 say("so far: " + tally.line("copied"));
                 throw position.withCommand(failure);
             }
         }
+        return report(unconfirmed);
+    }
+
+    private TimedTopology topology(List<Endpoint> nodes) {
+        try (ClusterConnection cluster = new ClusterConnection(nodes, options().timeout())) {
+            return TimedTopology.of(cluster);
+        }
+    }
+
+    private ExitCode report(long unconfirmed) {
         if (options().json()) {
-            printJson(tally.json());
+            printJson(tally.json(unconfirmed));
         } else {
             printLine(tally.line("copied"));
         }
         if (tally.hasDifferent()) {
-            say("to replace the other values in " + to + ", repeat the command with --overwrite");
+            say(
+                    undelete
+                            ? "the keys that have changed in " + to + " since the backup stay as they are"
+                            : "to replace the other values in " + to + ", repeat the command with --overwrite");
+        }
+        if (unconfirmed > 0) {
+            say(BulkWriter.warning(unconfirmed, "--all-owners and without --resume"));
         }
         return tally.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
     }
@@ -145,20 +194,28 @@ final class BucketCopyCommand extends KvctlCommand {
         return file == null ? null : terminal().workingDirectory().resolve(file);
     }
 
-    /** @return the type of TO */
-    private TypeName prepare(Topology source, Topology target, List<Endpoint> targetNodes) throws InterruptedException {
+    /** @return TO */
+    private Topology.Bucket prepare(TimedTopology sourceCluster, TimedTopology targetCluster, List<Endpoint> targetNodes)
+            throws InterruptedException {
+        Topology source = sourceCluster.topology();
+        Topology target = targetCluster.topology();
         Levels.requireLifecycle(source, "bucket copy");
         CommandFailure.require(
                 !from.equals(to) || !source.getClusterId().equals(target.getClusterId()),
                 "FROM and TO are the same bucket of the same cluster; nothing was written");
-        Topology.Bucket original = named(source, from);
-        Topology.Bucket copy = named(target, to);
+        Topology.Bucket original = sourceCluster.bucket(from);
+        Topology.Bucket copy = targetCluster.bucket(to);
+        if (undelete) {
+            // Earlier nodes would give the default expiry to values that have none.
+            Levels.requireRunsAndChanges(target, "--undelete");
+        }
         TypeName type = original == null ? TypeName.siblings : TypeName.of(original.getType());
+        // After an undelete, clients stay with TO, whose versions only have to rise above its own.
         if (original != null
+                && !undelete
                 && type == TypeName.linearizable
                 && (copy == null || copy.getType() == original.getType())) {
-            prepareLinearizable(new FirstVersions(original.getFirstVersion(), source.getEpoch()), copy, targetNodes);
-            return type;
+            return prepareLinearizable(new FirstVersions(original.getFirstVersion(), source.getEpoch()), copy, targetNodes);
         }
         if (copy == null) {
             String create = "kvctl bucket create " + to + (type == TypeName.siblings ? "" : " --type " + type);
@@ -170,10 +227,10 @@ final class BucketCopyCommand extends KvctlCommand {
                                     ? options().inSameCluster(create)
                                     : create + " -e " + String.join(",", toEndpoints)));
         }
-        return TypeName.of(copy.getType());
+        return copy;
     }
 
-    private void prepareLinearizable(FirstVersions versions, Topology.@Nullable Bucket copy, List<Endpoint> targetNodes)
+    private Topology.Bucket prepareLinearizable(FirstVersions versions, Topology.@Nullable Bucket copy, List<Endpoint> targetNodes)
             throws InterruptedException {
         if (copy == null) {
             try (AdminConnection admin =
@@ -184,35 +241,41 @@ final class BucketCopyCommand extends KvctlCommand {
                         .setType(TypeName.linearizable.type())
                         .setFirstVersion(versions.ofCopy(admin.topology().getEpoch()))
                         .build();
-                BucketChanges.awaitNodes(
-                        admin, BucketChanges.create(admin, wanted), options().timeout());
+                Bucket created = BucketChanges.create(admin, wanted);
+                BucketChanges.awaitNodes(admin, created, options().timeout());
                 say("created " + to + ", with versions above those of " + from + " and without a default expiry");
+                return Topology.Bucket.newBuilder()
+                        .setName(to)
+                        .setType(wanted.getType())
+                        .setN(created.getN())
+                        .setExpiresByDefault(false)
+                        .build();
             }
-        } else if (!versions.allows(copy.getFirstVersion())) {
+        }
+        if (!versions.allows(copy.getFirstVersion())) {
             throw CommandFailure.precondition(
                     "the versions in " + to + " are not above those in " + from
                             + ", so fencing numbers could go back; nothing was written",
-                    "name a bucket that does not exist yet, which this command then creates");
+                    "to move clients from " + from + ", name a bucket that does not exist yet, which this command then"
+                            + " creates. To bring back keys that were deleted in " + to + ", add --undelete");
         }
+        return copy;
     }
 
-    private static Topology.@Nullable Bucket named(Topology topology, String name) {
-        return topology.getBucketsList().stream()
-                .filter(bucket -> bucket.getName().equals(name))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private void copy(ClusterConnection source, CopyTarget target, ScanPosition position, CopyTally tally)
+    private void copy(
+            RotatingConnection source,
+            ScanRequest.Builder request,
+            PageCopier copier,
+            RotatingConnection target,
+            ScanPosition position)
             throws InterruptedException {
         long reportedAtNanos = System.nanoTime();
         while (!position.isComplete()) {
-            ScanRequest request = ScanRequest.newBuilder()
-                    .setBucket(from)
-                    .setPageToken(position.token())
-                    .build();
-            ScanResponse page = source.call(Effect.READS, stubs -> stubs.kv().scan(request));
-            target.store(page.getEntriesList());
+            ScanResponse page = source.scan(request.setPageToken(position.token()).build());
+            for (int key = 0; key < page.getEntriesCount(); key++) {
+                bulk.awaitTurn();
+            }
+            copier.copy(from, page.getEntriesList(), target);
             position.pass(page.getNextPageToken(), () -> {});
             if (System.nanoTime() - reportedAtNanos >= PROGRESS_NANOS) {
                 reportedAtNanos = System.nanoTime();

@@ -1,42 +1,27 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Consistency;
-import dev.quorate.proto.kv.v1.DeleteRequest;
-import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Mode;
-import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** A bucket, with quorums under which each read finds the writes before it, even if the bucket's own are lower (rules.md I2). */
-final class BulkBucket {
+/** A bucket, with strict quorums of at least a majority. So each read finds the writes before it, even if the bucket's own quorums are lower (import.md I2). */
+public final class BulkBucket {
     private final Topology.Bucket bucket;
-    private final CopyWrites writes;
-    private final AtomicLong checkedLifeSeconds = new AtomicLong();
+    private final TypeName type;
 
-    private BulkBucket(Topology topology, Topology.Bucket bucket) {
+    public BulkBucket(Topology.Bucket bucket) {
         this.bucket = bucket;
-        writes = new CopyWrites(
-                bucket.getName(),
-                TypeName.of(bucket.getType()),
-                CopyWrites.Expiry.SAME_TIME,
-                Levels.allowExactExpiry(topology));
+        this.type = TypeName.of(bucket.getType());
     }
 
     /** Handles one key of a scan. */
@@ -48,7 +33,7 @@ final class BulkBucket {
         return topology.getBucketsList().stream()
                 .filter(bucket -> bucket.getName().equals(name))
                 .findFirst()
-                .map(bucket -> new BulkBucket(topology, bucket))
+                .map(BulkBucket::new)
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.NOT_FOUND,
                         "there is no bucket " + name + ", or this user has no right in it",
@@ -60,60 +45,47 @@ final class BulkBucket {
     }
 
     TypeName type() {
-        return writes.type();
+        return type;
     }
 
     boolean holdsOneValue() {
-        return writes.holdsOneValue();
+        return type != TypeName.siblings && type != TypeName.set;
     }
 
-    /** Whether this life is the first, or over a minute longer than all that were asked about before. */
-    boolean isLongestSoFar(long lifeSeconds) {
-        long checked = checkedLifeSeconds.get();
-        return (checked == 0 || lifeSeconds > checked + 60) && checkedLifeSeconds.compareAndSet(checked, lifeSeconds);
+    /** Nodes of earlier releases do not tell. */
+    boolean mayExpireByDefault() {
+        return !bucket.hasExpiresByDefault() || bucket.getExpiresByDefault();
     }
 
     /** The read before a write. */
-    ReadOptions readOptions(boolean allOwners) {
-        if (type() == TypeName.counter || type() == TypeName.linearizable) {
-            return writes.readOptions();
+    ReadOptions readOptions(ReadBack reads) {
+        if (type == TypeName.linearizable) {
+            return ReadOptions.getDefaultInstance();
         }
-        return ReadOptions.newBuilder()
-                .setConsistency(allOwners ? Consistency.CONSISTENCY_ALL : atLeastMajority(bucket.getR()))
-                .setMode(Mode.MODE_STRICT)
+        // Two puts of a counter add up unless one has seen the other. So a read must find even the put that failed on all owners but one.
+        ReadOptions.Builder options = reads == ReadBack.ALL_OWNERS || type == TypeName.counter
+                ? ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL)
+                : reading(Math.max(bucket.getR(), bucket.getW()));
+        return options.setMode(Mode.MODE_STRICT)
+                .setBlockingRepair(reads != ReadBack.UNREPAIRED)
                 .build();
     }
 
-    /** The writes that replace what the key holds; a delete if nothing is wanted. */
-    List<Write> writes(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
-        if (wanted.isEmpty()) {
-            return List.of(Write.newBuilder()
-                    .setDelete(DeleteRequest.newBuilder()
-                            .setBucket(name())
-                            .setKey(key)
-                            .setContext(held.getContext())
-                            .setOptions(strict(WriteOptions.newBuilder())))
-                    .build());
-        }
-        List<Write> all = new ArrayList<>();
-        for (Write write : writes.of(key, wanted, held, now)) {
-            Write.Builder changed = write.toBuilder();
-            strict(
-                    write.hasPut()
-                            ? changed.getPutBuilder().getOptionsBuilder()
-                            : changed.getUpdateSetBuilder().getOptionsBuilder());
-            all.add(changed.build());
-        }
-        return all;
+    WriteOptions writeOptions() {
+        WriteOptions.Builder options = WriteOptions.newBuilder().setMode(Mode.MODE_STRICT);
+        return exceedsMajority(bucket.getW())
+                ? options.setW(bucket.getW()).build()
+                : options.setConsistency(Consistency.CONSISTENCY_QUORUM).build();
+    }
+
+    /** For the first page. */
+    public ScanRequest.Builder scanRequest() {
+        return ScanRequest.newBuilder().setBucket(name()).setOptions(reading(bucket.getR()));
     }
 
     void scan(RotatingConnection cluster, ByteString prefix, boolean keysOnly, Visitor visitor)
             throws IOException, InterruptedException {
-        ScanRequest.Builder request = ScanRequest.newBuilder()
-                .setBucket(name())
-                .setPrefix(prefix)
-                .setKeysOnly(keysOnly)
-                .setOptions(ReadOptions.newBuilder().setConsistency(atLeastMajority(bucket.getR())));
+        ScanRequest.Builder request = scanRequest().setPrefix(prefix).setKeysOnly(keysOnly);
         do {
             ScanResponse page = cluster.scan(request.build());
             for (ScanResponse.Entry entry : page.getEntriesList()) {
@@ -123,11 +95,13 @@ final class BulkBucket {
         } while (!request.getPageToken().isEmpty());
     }
 
-    private WriteOptions.Builder strict(WriteOptions.Builder options) {
-        return options.setMode(Mode.MODE_STRICT).setConsistency(atLeastMajority(bucket.getW()));
+    private ReadOptions.Builder reading(int owners) {
+        return exceedsMajority(owners)
+                ? ReadOptions.newBuilder().setR(owners)
+                : ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_QUORUM);
     }
 
-    private Consistency atLeastMajority(int own) {
-        return own > bucket.getN() / 2 ? Consistency.CONSISTENCY_UNSPECIFIED : Consistency.CONSISTENCY_QUORUM;
+    private boolean exceedsMajority(int owners) {
+        return owners > bucket.getN() / 2 + 1;
     }
 }

@@ -8,13 +8,13 @@ import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
+import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.Terminal;
-import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,12 +39,13 @@ public final class BulkDelete {
         Terminal terminal = options.terminal();
         Pace pace = bulk.pace();
         List<Endpoint> endpoints = Endpoint.of(options);
-        BulkBucket bucket;
+        TimedTopology topology;
         try (ClusterConnection first = new ClusterConnection(endpoints, options.timeout())) {
-            Topology topology = first.topology();
-            Levels.requireLifecycle(topology, "deleting many keys");
-            bucket = BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls");
+            topology = TimedTopology.of(first);
         }
+        Levels.requireLifecycle(topology.topology(), "deleting many keys");
+        BulkBucket bucket = BulkBucket.named(topology.topology(), name, "list the buckets: kvctl bucket ls");
+        BulkTarget target = BulkTarget.ofImport(topology, bucket);
         Supplier<RotatingConnection> connections = () -> new RotatingConnection(endpoints, options.timeout(), pace);
         Tally tally = new Tally(terminal.err()::println);
         AtomicLong found = new AtomicLong();
@@ -59,11 +60,11 @@ public final class BulkDelete {
             if (!dryRun && found.get() > 0) {
                 confirm(terminal, prefix.isEmpty() ? name : "yes");
                 Row.Origin origin = new Row.Origin(name, 0);
-                try (RowWriters writers = new RowWriters(RowWriters.DEFAULT_THREADS, connections, false, tally)) {
+                try (RowWriters writers = new RowWriters(RowWriters.DEFAULT_THREADS, connections, new BulkWriter(ReadBack.UNREPAIRED), tally)) {
                     Progress.during(terminal, () -> line(tally) + pace.remark(), () -> {
                         bucket.scan(cluster, prefix, true, entry -> {
                             bulk.awaitTurn();
-                            writers.add(bucket, new Row(origin, name, null, entry.getKey(), List.of()));
+                            writers.add(target, new Row(origin, name, null, entry.getKey(), List.of()));
                         });
                         // A delete whose first attempt appears later brings no value back, so no doubts are settled.
                         writers.finish();

@@ -23,13 +23,13 @@ public final class BulkOptions {
     private long dueNanos = System.nanoTime();
 
     /** Checks the options. */
-    Pace pace() {
+    public Pace pace() {
         CommandFailure.require(rate >= 1, "--rate must be at least 1, not " + rate);
         return Pace.retrying(retries);
     }
 
     /** Waits until the rate allows one more key. For one thread. */
-    void awaitTurn() throws InterruptedException {
+    public void awaitTurn() throws InterruptedException {
         if (rate != Long.MAX_VALUE) {
             long nowNanos = System.nanoTime();
             dueNanos = nowNanos + Math.max(dueNanos - nowNanos, -BURST_NANOS) + TimeUnit.SECONDS.toNanos(1) / rate;

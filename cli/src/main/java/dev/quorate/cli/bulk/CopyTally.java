@@ -1,13 +1,14 @@
 package dev.quorate.cli.bulk;
 
 import com.google.gson.JsonObject;
-import com.google.protobuf.ByteString;
+import dev.quorate.cli.bulk.RowListener.Result;
+import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.Key;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** What became of the keys of one run of {@code bucket copy} or {@code backup restore}. Names the keys that were not copied as they occur. */
-public final class CopyTally {
+public final class CopyTally implements RowListener {
     /** After a change of most keys, a line for each would bury the failures. */
     private static final int DIFFERENT_NAMED = 10;
 
@@ -47,36 +48,40 @@ public final class CopyTally {
         same += keys;
     }
 
-    void copied() {
-        copied++;
-    }
-
-    void deleted() {
-        deleted++;
-    }
-
     public long deletedKeys() {
         return deleted;
     }
 
-    void same() {
-        same++;
-    }
-
-    void expired() {
-        expired++;
-    }
-
-    void different(ByteString key) {
-        different++;
-        if (differentMet.incrementAndGet() <= DIFFERENT_NAMED) {
-            messages.accept("not copied: " + new Key(key) + ": the target holds another value");
+    @Override
+    public void ended(Row row, Result result) {
+        switch (result) {
+            case WRITTEN -> copied++;
+            case SAME -> same++;
+            case EMPTY -> {
+                if (row.values().isEmpty()) {
+                    deleted++;
+                } else {
+                    expired++;
+                }
+            }
+            case KEPT -> {
+                different++;
+                if (differentMet.incrementAndGet() <= DIFFERENT_NAMED) {
+                    messages.accept("not copied: " + new Key(row.key()) + ": the target holds another value or expiry");
+                }
+            }
         }
     }
 
-    void failed(ByteString key, String why) {
+    @Override
+    public void failed(Row row, String cause) {
         failed++;
-        messages.accept("failed: " + new Key(key) + ": " + why);
+        messages.accept("failed: " + new Key(row.key()) + ": " + cause);
+    }
+
+    @Override
+    public void warn(Row.Origin origin, String text) {
+        messages.accept("warning: " + origin + ": " + text);
     }
 
     public boolean hasDifferent() {
@@ -103,13 +108,15 @@ public final class CopyTally {
         return keys == 0 ? "" : ", " + keys + " " + what;
     }
 
-    public JsonObject json() {
+    /** @param unconfirmed as {@link BulkWriter#settle} has returned it */
+    public JsonObject json(long unconfirmed) {
         JsonObject json = new JsonObject();
         json.addProperty("copied", copied);
         json.addProperty("same", same);
         json.addProperty("expired", expired);
         json.addProperty("different", different);
         json.addProperty("failed", failed);
+        json.addProperty("unconfirmed", unconfirmed);
         return json;
     }
 }

@@ -3,60 +3,56 @@ package dev.quorate.cli.bulk;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.TypeName;
-import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
-import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.PutRequest;
-import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The writes that give a key the values of its original, in a bucket of one type.
+ * The writes that give a key the values of its row, in a bucket of one type.
  *
- * @param namesTimes whether the cluster's level lets a put name the time of its expiry
+ * @param permanent whether a value without an expiry stays without one; otherwise it gets the bucket's default TTL
+ * @param namesTimes whether the cluster's level lets a write name the time of its expiry, and that of each item
  */
-public record CopyWrites(String bucket, TypeName type, Expiry expiry, boolean namesTimes) {
+record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boolean namesTimes) {
 
-    /** How a copy gets the expiry of its original. */
-    public enum Expiry {
-        /** Exact, but nodes cut it to the bucket's longest life without an error, so the caller has to check that limit first. */
-        SAME_TIME,
-        /** By the clock of this machine. Nodes refuse a value that would exceed the bucket's longest life. */
-        REMAINING_LIFE
-    }
-
-    public boolean holdsOneValue() {
-        return type != TypeName.siblings && type != TypeName.set;
-    }
-
-    /** Two puts of a counter add up unless one has seen the other. So a read must find even the put that failed on all owners but one. */
-    public ReadOptions readOptions() {
-        return type == TypeName.counter
-                ? ReadOptions.newBuilder()
-                        .setConsistency(Consistency.CONSISTENCY_ALL)
-                        .setMode(Mode.MODE_STRICT)
-                        .build()
-                : ReadOptions.getDefaultInstance();
+    /** What nodes do with a value that would exceed the bucket's longest life. */
+    enum LongLife {
+        /** They cut its life without an error. All other expiries are exact. */
+        CUT,
+        /** They refuse it. Without {@code namesTimes}, expiries are sent as remaining lives, and are not exact. */
+        REFUSED
     }
 
     /**
-     * @param wanted by their bytes; at least one
-     * @param held what a read with {@link #readOptions} has found in this bucket
+     * They may take effect in any order.
+     *
+     * @param wanted by their bytes; none deletes the key
+     * @param held what the read before has found
      */
-    public List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
-        if (type == TypeName.set) {
-            return setUpdates(key, wanted, held, now).stream()
-                    .map(update -> Write.newBuilder().setUpdateSet(update).build())
-                    .toList();
+    List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+        if (wanted.isEmpty()) {
+            return List.of(Write.newBuilder()
+                    .setDelete(DeleteRequest.newBuilder()
+                            .setBucket(bucket.name())
+                            .setKey(key)
+                            .setContext(held.getContext())
+                            .setOptions(bucket.writeOptions()))
+                    .build());
+        }
+        if (bucket.type() == TypeName.set) {
+            return setUpdates(key, wanted, held, now);
         }
         return wanted.values().stream()
                 .map(value ->
@@ -66,91 +62,84 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry, boolean na
 
     /** Whether {@link #creation} can write a key with so many values. */
     boolean canCreate(int values) {
-        return values == 1 && (type == TypeName.siblings || type == TypeName.linearizable);
+        return values == 1 && (bucket.type() == TypeName.siblings || bucket.type() == TypeName.linearizable);
     }
 
     /** A put that needs no read, because the owners refuse it if the key has a value. */
     Write creation(ByteString key, Sibling value, Instant now) {
         PutRequest.Builder put = put(key, value, GetResponse.getDefaultInstance(), now);
-        put.getOptionsBuilder().clearAttempt().setIfAbsent(true).setMode(Mode.MODE_STRICT);
+        put.getOptionsBuilder().clearAttempt().setIfAbsent(true);
         return Write.newBuilder().setPut(put).build();
     }
 
-    Write deletion(ByteString key, GetResponse held) {
-        return Write.newBuilder()
-                .setDelete(
-                        DeleteRequest.newBuilder().setBucket(bucket).setKey(key).setContext(held.getContext()))
-                .build();
-    }
-
     private PutRequest.Builder put(ByteString key, Sibling value, GetResponse held, Instant now) {
-        PutRequest.Builder put = PutRequest.newBuilder()
-                .setBucket(bucket)
+        // A compare-and-set with a kept expiry would leave such a key its later one.
+        boolean shortens = bucket.type() == TypeName.linearizable
+                && held.getSiblingsList().stream()
+                        .anyMatch(present -> present.hasExpireTime() && Comparison.endsLater(present, value));
+        WriteOptions.Builder options = options(value, shortens, now);
+        if (held.getContext().isEmpty() && bucket.type() != TypeName.counter) {
+            // Earlier releases give no context for an absent key. A later attempt never replaces a sibling.
+            options.setAttempt(2);
+        }
+        return PutRequest.newBuilder()
+                .setBucket(bucket.name())
                 .setKey(key)
                 .setValue(value.getValue())
-                .setContext(held.getContext());
-        if (value.hasExpireTime()) {
-            put.setOptions(shortensLinearizable(value, held) ? shortened(value, now) : expiryOf(value, now));
-        }
-        if (type == TypeName.counter) {
-            // No read would find it on a fallback.
-            put.getOptionsBuilder().setMode(Mode.MODE_STRICT);
-        } else if (held.getContext().isEmpty()) {
-            // Earlier releases give no context for an absent key. A later attempt never replaces a sibling.
-            put.getOptionsBuilder().setAttempt(2);
-        }
-        return put;
+                .setContext(held.getContext())
+                .setOptions(options);
     }
 
-    /** A compare-and-set with a kept expiry would leave such a key its later one. */
-    private boolean shortensLinearizable(Sibling value, GetResponse held) {
-        return type == TypeName.linearizable
-                && held.getSiblingsList().stream()
-                        .anyMatch(present ->
-                                present.hasExpireTime() && endOf(present).isAfter(endOf(value)));
-    }
-
-    private static Instant endOf(Sibling value) {
-        return Instant.ofEpochSecond(
-                value.getExpireTime().getSeconds(), value.getExpireTime().getNanos());
-    }
-
-    private WriteOptions shortened(Sibling value, Instant now) {
-        return namesTimes
-                ? WriteOptions.newBuilder().setExpireTime(value.getExpireTime()).build()
-                : WriteOptions.newBuilder()
-                        .setExpireAfter(Lifetimes.remaining(value, now))
-                        .build();
-    }
-
-    /** One for each expiry. They may take effect in any order, so each makes room by removing the items that the original lacks. */
-    private Collection<UpdateSetRequest.Builder> setUpdates(
-            ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
-        List<ByteString> others = held.getSiblingsList().stream()
-                .map(Sibling::getValue)
+    /**
+     * Each write logs and replicates the whole set, so there are as few as possible: one for the items that expire, and one for the others. Without {@code
+     * namesTimes} it takes one for each expiry.
+     */
+    private List<Write> setUpdates(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+        Map<ByteString, Sibling> present = Comparison.living(held.getSiblingsList(), Instant.EPOCH);
+        List<ByteString> others = present.keySet().stream()
                 .filter(item -> !wanted.containsKey(item))
                 .toList();
-        Map<WriteOptions, UpdateSetRequest.Builder> byExpiry = new LinkedHashMap<>();
+        Map<Long, List<Sibling>> groups = new LinkedHashMap<>();
         for (Sibling item : wanted.values()) {
-            byExpiry.computeIfAbsent(
-                            item.hasExpireTime() ? expiryOf(item, now) : WriteOptions.getDefaultInstance(),
-                            options -> UpdateSetRequest.newBuilder()
-                                    .setBucket(bucket)
-                                    .setKey(key)
-                                    .addAllRemove(others)
-                                    .setOptions(options))
-                    .addAdd(item.getValue());
+            long group = namesTimes && item.hasExpireTime() ? 0 : Lifetimes.endSeconds(item);
+            groups.computeIfAbsent(group, unused -> new ArrayList<>()).add(item);
         }
-        return byExpiry.values();
+        List<Write> writes = new ArrayList<>();
+        for (List<Sibling> items : groups.values()) {
+            Sibling last = Collections.max(items, Comparator.comparingLong(Comparison::endMillis));
+            // Any of the writes may come first, so each makes room by removing the items that the row lacks.
+            UpdateSetRequest.Builder update = UpdateSetRequest.newBuilder()
+                    .setBucket(bucket.name())
+                    .setKey(key)
+                    .addAllRemove(others)
+                    .setOptions(options(last, false, now));
+            for (Sibling item : items) {
+                update.addAdd(item.getValue());
+                if (namesTimes && item.hasExpireTime()) {
+                    update.addAddExpireTimes(item.getExpireTime());
+                }
+                if (Comparison.endsLater(present.getOrDefault(item.getValue(), item), item)) {
+                    // An add alone replaces only the copy that its coordinator has. A removal reads the other owners first.
+                    update.addRemove(item.getValue());
+                }
+            }
+            writes.add(Write.newBuilder().setUpdateSet(update).build());
+        }
+        return writes;
     }
 
-    private WriteOptions expiryOf(Sibling value, Instant now) {
-        WriteOptions.Builder options = WriteOptions.newBuilder();
-        // A linearizable bucket has no longest life, and would end a life that counts from a whole second too early.
-        switch (type == TypeName.linearizable ? Expiry.SAME_TIME : expiry) {
-            case SAME_TIME -> Lifetimes.keep(List.of(value), now, options);
-            case REMAINING_LIFE -> options.setExpireAfter(Lifetimes.remaining(value, now));
+    private WriteOptions.Builder options(Sibling value, boolean shortens, Instant now) {
+        WriteOptions.Builder options = bucket.writeOptions().toBuilder();
+        if (!value.hasExpireTime()) {
+            return permanent ? options.setKeptExpiry(KeptExpiry.getDefaultInstance()) : options;
         }
-        return options.build();
+        // A linearizable bucket has no longest life, and would end a life that counts from a whole second too early.
+        if (!shortens && (longLife == LongLife.CUT || bucket.type() == TypeName.linearizable)) {
+            Lifetimes.keep(List.of(value), now, options);
+            return options;
+        }
+        return namesTimes
+                ? options.setExpireTime(value.getExpireTime())
+                : options.setExpireAfter(Lifetimes.remaining(value, now));
     }
 }

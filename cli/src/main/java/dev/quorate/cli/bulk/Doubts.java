@@ -13,21 +13,21 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The last row of each key for which a write had an unknown outcome. That write may lie on the disk of a node that crashed, and appear beside the later ones
- * when the node returns (rules.md I3). Safe for several threads.
+ * when the node returns (import.md I3). Safe for several threads.
  */
 final class Doubts {
     private static final long MOST_BYTES = 32 << 20;
 
-    private final Map<BulkBucket, Map<ByteString, Row>> rows = new LinkedHashMap<>();
+    private final Map<BulkTarget, Map<ByteString, Row>> rows = new LinkedHashMap<>();
     private long bytes;
     private long forgotten;
 
-    synchronized void note(BulkBucket bucket, RowBatch batch) {
+    synchronized void note(BulkTarget target, RowBatch batch) {
         // There, the write that succeeded has voided the earlier attempts.
-        if (bucket.type() == TypeName.linearizable) {
+        if (target.bucket().type() == TypeName.linearizable) {
             return;
         }
-        Map<ByteString, Row> kept = rows.computeIfAbsent(bucket, unused -> new HashMap<>());
+        Map<ByteString, Row> kept = rows.computeIfAbsent(target, unused -> new HashMap<>());
         batch.forEachStored((row, doubtful) -> {
             Row earlier = kept.remove(row.key());
             if (earlier != null) {
@@ -45,15 +45,15 @@ final class Doubts {
     }
 
     /**
-     * Reads these keys from all their owners, and replaces whatever differs from the last row.
+     * Reads these keys from all their owners, and stores the last row again where they differ from it.
      *
      * @return the number of keys that are still in doubt
      */
     synchronized long settle(RotatingConnection cluster) throws InterruptedException {
         AtomicLong left = new AtomicLong(forgotten);
-        for (Map.Entry<BulkBucket, Map<ByteString, Row>> kept : rows.entrySet()) {
+        for (Map.Entry<BulkTarget, Map<ByteString, Row>> kept : rows.entrySet()) {
             RowBatch batch =
-                    new RowBatch(kept.getKey(), List.copyOf(kept.getValue().values()), true, new Tally(message -> {}));
+                    new RowBatch(kept.getKey(), List.copyOf(kept.getValue().values()), ReadBack.ALL_OWNERS, new Tally(message -> {}));
             try {
                 cluster.patiently(batch::attempt);
             } catch (CommandFailure ownerAway) {

@@ -44,7 +44,7 @@ final class ExportFormat {
     String write(BulkBucket bucket, ScanResponse.Entry entry) throws IOException {
         // The nodes have left out what has expired, so this machine's clock has no say.
         List<Sibling> values = new ArrayList<>(
-                CopyTarget.living(entry.getSiblingsList(), Instant.EPOCH).values());
+                Comparison.living(entry.getSiblingsList(), Instant.EPOCH).values());
         values.sort(Comparator.comparing(Sibling::getValue, ByteString.unsignedLexicographicalComparator()));
         boolean single = values.size() == 1 && bucket.type() != TypeName.set && !entry.getPartial();
         if (table == null) {

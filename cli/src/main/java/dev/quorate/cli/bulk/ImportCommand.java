@@ -4,12 +4,11 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.bulk.Tally.Outcome;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
-import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.rows.FileOptions;
 import dev.quorate.cli.rows.FileSource;
 import dev.quorate.cli.rows.RedisSource;
@@ -19,11 +18,9 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
-import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,9 +50,6 @@ import picocli.CommandLine.Parameters;
             "  kvctl import --from redis://localhost:6379/0 --bucket sessions"
         })
 public final class ImportCommand extends KvctlCommand {
-    /** Few, because a node that is down may stay down. */
-    private static final int RETRIES_OF_DOUBTS = 2;
-
     @Parameters(
             paramLabel = "FILE",
             arity = "0..*",
@@ -159,22 +153,22 @@ public final class ImportCommand extends KvctlCommand {
     private void store(Source source, Pace pace) throws IOException, InterruptedException {
         List<Endpoint> endpoints = Endpoint.of(options());
         Duration timeout = options().timeout();
-        GetTopologyResponse cluster;
+        TimedTopology cluster;
         try (ClusterConnection first = new ClusterConnection(endpoints, timeout)) {
-            cluster = first.call(Effect.READS, Stubs::getTopology);
+            cluster = TimedTopology.of(first);
         }
-        Levels.requireLifecycle(cluster.getTopology(), "import");
+        Levels.requireLifecycle(cluster.topology(), "import");
         RowChecks checks = new RowChecks(cluster, bucket, options(), tally);
-        try (RowWriters writers = new RowWriters(
-                        parallel, () -> new RotatingConnection(endpoints, timeout, pace), allOwners, tally);
-                RotatingConnection last =
-                        new RotatingConnection(endpoints, timeout, Pace.retrying(RETRIES_OF_DOUBTS))) {
+        BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
+        try (RowWriters writers =
+                new RowWriters(parallel, () -> new RotatingConnection(endpoints, timeout, pace), writer, tally)) {
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
                 try {
                     source.read(new Sink(checks, writers));
                 } finally {
                     // Also if the input breaks off: then exactly the rows before that line are stored.
-                    unconfirmed = writers.finish().settle(last);
+                    writers.finish();
+                    unconfirmed = writer.settle(endpoints, timeout);
                 }
             });
         }
@@ -192,10 +186,10 @@ public final class ImportCommand extends KvctlCommand {
         @Override
         public void accept(Row row) throws InterruptedException {
             bulk.awaitTurn();
-            BulkBucket target = checks.admit(row);
+            BulkTarget target = checks.admit(row);
             if (target != null && dryRun) {
                 tally.count(
-                        CopyTarget.living(row.values(), Instant.now()).isEmpty() ? Outcome.ABSENT : Outcome.WRITTEN);
+                        Comparison.living(row.values(), target.now()).isEmpty() ? Outcome.ABSENT : Outcome.WRITTEN);
             } else if (target != null) {
                 writers.add(target, row);
             }
@@ -253,9 +247,7 @@ public final class ImportCommand extends KvctlCommand {
             say("warning: the input has no rows");
         }
         if (unconfirmed > 0) {
-            say(
-                    "warning: the writes of " + Progress.count(unconfirmed, "key")
-                            + " were repeated after a node failed, and not all owners could be asked since. A first attempt may appear as a sibling when that node returns. To remove those, run the command again then, with --all-owners");
+            say(BulkWriter.warning(unconfirmed, "--all-owners"));
         }
         return tally.of(Outcome.FAILED) == 0 ? ExitCode.OK : ExitCode.PARTIAL;
     }

@@ -10,18 +10,18 @@ final class Lane {
     private static final int MOST_ROWS = 500;
     private static final int MOST_BYTES = 1 << 20;
 
-    private Map<BulkBucket, Map<ByteString, Row>> waiting = new LinkedHashMap<>();
+    private Map<BulkTarget, Map<ByteString, Row>> waiting = new LinkedHashMap<>();
     private int rows;
     private long bytes;
     private boolean ended;
 
     /** Waits for room, unless the lane has ended. Returns whether the row took the place of an earlier one. */
-    synchronized boolean add(BulkBucket bucket, Row row) throws InterruptedException {
+    synchronized boolean add(BulkTarget target, Row row) throws InterruptedException {
         while (!ended && (rows >= MOST_ROWS || bytes >= MOST_BYTES)) {
             wait();
         }
         Row earlier =
-                waiting.computeIfAbsent(bucket, unused -> new LinkedHashMap<>()).put(row.key(), row);
+                waiting.computeIfAbsent(target, unused -> new LinkedHashMap<>()).put(row.key(), row);
         rows += earlier == null ? 1 : 0;
         bytes += row.heapBytes() - (earlier == null ? 0 : earlier.heapBytes());
         notifyAll();
@@ -29,11 +29,11 @@ final class Lane {
     }
 
     /** Waits for rows, and takes all. Empty after the end. */
-    synchronized Map<BulkBucket, Map<ByteString, Row>> take() throws InterruptedException {
+    synchronized Map<BulkTarget, Map<ByteString, Row>> take() throws InterruptedException {
         while (!ended && rows == 0) {
             wait();
         }
-        Map<BulkBucket, Map<ByteString, Row>> taken = waiting;
+        Map<BulkTarget, Map<ByteString, Row>> taken = waiting;
         waiting = new LinkedHashMap<>();
         rows = 0;
         bytes = 0;

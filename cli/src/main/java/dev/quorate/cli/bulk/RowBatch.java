@@ -3,6 +3,7 @@ package dev.quorate.cli.bulk;
 import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
+import dev.quorate.cli.bulk.RowListener.Result;
 import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -17,10 +18,13 @@ import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
+import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,32 +32,56 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes keys of one bucket hold exactly what their rows say. Each attempt reads the keys that are left, and writes with the context of that read. */
+/**
+ * Stores a batch of rows in one bucket, for imports, copies, restores and deletes alike. Each attempt reads the keys that are left, compares them with their
+ * rows, and writes with the context of that read.
+ */
 final class RowBatch {
     /** The reasons after which a write has certainly not been applied, and may succeed later. */
     private static final Set<String> REFUSALS =
             Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE", "NODE_DRAINING", "NODE_STARTING", "PRECONDITION_FAILED");
 
-    private final BulkBucket bucket;
+    private final BulkTarget target;
     private final ReadOptions readOptions;
-    private final Tally tally;
+    private final RowListener listener;
     private final List<KeyState> keys;
+    private boolean expectsAbsence;
+
+    /** Why a key is written, which says what the answers mean. */
+    private enum Purpose {
+        /** Without a read. Any error only means that the key has to be read. */
+        CREATE,
+        /** The write replaces what its context covers, or nothing. */
+        REPLACE,
+        /** The write replaces what the nodes' own read finds in a set or counter. That read may miss something if the bucket's R is low. */
+        REPLACE_OBSERVED,
+        /** The read did not show all values, so another attempt follows. */
+        REDUCE
+    }
 
     private static final class KeyState {
         final Row row;
-        /** Whether a write of an earlier attempt has an unknown outcome. */
+        boolean ended;
+        /** Null if the row is open or has failed. */
+        @Nullable
+        Result result;
+        /** Whether any write was sent. */
+        boolean begun;
+        /** Whether a write has an unknown outcome. */
         boolean doubtful;
-        /** Null until the row is counted. */
-        Tally.@Nullable Outcome outcome;
 
         // Of the present attempt.
         @Nullable
-        GetResponse held;
+        Purpose purpose;
+
+        Result resultOfWrites = Result.WRITTEN;
 
         @Nullable
         Status error;
 
         int unansweredWrites;
+        /** Whether all writes were acknowledged, but one of them may have missed what it was to replace. */
+        boolean needsCheck;
 
         KeyState(Row row) {
             this.row = row;
@@ -63,134 +91,206 @@ final class RowBatch {
     private record KeyWrite(KeyState key, Write write) {}
 
     /** @param rows of different keys */
-    RowBatch(BulkBucket bucket, List<Row> rows, boolean allOwners, Tally tally) {
-        this.bucket = bucket;
-        this.readOptions = bucket.readOptions(allOwners);
-        this.tally = tally;
+    RowBatch(BulkTarget target, List<Row> rows, ReadBack reads, RowListener listener) {
+        this.target = target;
+        this.readOptions = target.bucket().readOptions(reads);
+        this.listener = listener;
         keys = rows.stream().map(KeyState::new).toList();
     }
 
-    /** Gives each row that is stored, and whether one of its writes may still appear. */
+    /** Lets the first attempt try conditional puts, which save the reads of keys that are absent. */
+    void expectAbsence() {
+        expectsAbsence = true;
+    }
+
+    /** Gives each row that its key agrees with, and whether one of its writes may still appear. */
     void forEachStored(BiConsumer<Row, Boolean> action) {
         keys.stream()
-                .filter(key -> key.outcome != null && key.outcome != Tally.Outcome.FAILED)
+                .filter(key -> key.result != null && key.result != Result.KEPT)
                 .forEach(key -> action.accept(key.row, key.doubtful));
     }
 
-    /** @throws CommandFailure unless all rows are counted; the next attempt continues with the others */
+    /** @throws CommandFailure unless all rows have ended; the next attempt continues with the others */
     RowBatch attempt(ClusterConnection cluster) {
+        if (expectsAbsence) {
+            expectsAbsence = false;
+            write(cluster, creations());
+        }
         List<KeyState> open = open();
         for (KeyState key : open) {
-            key.doubtful |= key.unansweredWrites > 0;
+            key.doubtful |= key.begun && key.unansweredWrites > 0;
             key.unansweredWrites = 0;
-            key.held = null;
+            key.purpose = null;
             key.error = null;
+            key.needsCheck = false;
         }
         List<KeyWrite> writes = new ArrayList<>();
-        Batches.of(open, key -> key.row.key().size() + 8).forEach(batch -> read(cluster, batch, writes));
-        Batches.of(writes, each -> each.write().getSerializedSize() + 16).forEach(batch -> write(cluster, batch));
+        read(cluster, open, (key, held) -> plan(key, held, writes));
+        write(cluster, writes);
+        read(cluster, open().stream().filter(key -> key.needsCheck && key.error == null).toList(), this::check);
         List<KeyState> left = open();
         if (!left.isEmpty()) {
-            throw failure(left);
+            throw failure(left.get(0));
         }
         checkLongestLife(cluster);
         return this;
     }
 
     private List<KeyState> open() {
-        return keys.stream().filter(key -> key.outcome == null).toList();
+        return keys.stream().filter(key -> !key.ended).toList();
     }
 
-    private void read(ClusterConnection cluster, List<KeyState> batch, List<KeyWrite> writes) {
-        List<GetRequest> reads = batch.stream().map(key -> readOf(key.row)).toList();
-        Instant now = Instant.now();
-        cluster.call(Effect.READS, stubs -> {
-            Pipelined.read(stubs, reads, answer -> {
-                KeyState key = batch.get((int) answer.getId());
-                if (!answer.hasGet()) {
-                    refused(key, answer.getError());
-                } else if (key.held == null) {
-                    // Without its values: those of a whole batch may not fit into the heap.
-                    key.held = answer.getGet().toBuilder().clearSiblings().build();
-                    plan(key, answer.getGet(), now, writes);
-                }
+    private List<KeyWrite> creations() {
+        Instant now = target.now();
+        List<KeyWrite> writes = new ArrayList<>();
+        for (KeyState key : keys) {
+            Collection<Sibling> wanted = Comparison.living(key.row.values(), now).values();
+            if (target.writes().canCreate(wanted.size())) {
+                key.purpose = Purpose.CREATE;
+                key.unansweredWrites = 1;
+                writes.add(new KeyWrite(
+                        key, target.writes().creation(key.row.key(), wanted.iterator().next(), now)));
+            }
+        }
+        return writes;
+    }
+
+    /** Hands over each answer at once: the values of a whole batch may not fit into the heap. */
+    private void read(ClusterConnection cluster, List<KeyState> asked, BiConsumer<KeyState, GetResponse> answers) {
+        for (List<KeyState> batch : Batches.of(asked, key -> key.row.key().size() + 8)) {
+            List<GetRequest> reads = batch.stream().map(key -> readOf(key.row)).toList();
+            // The connection may send the reads again, to another node.
+            BitSet answered = new BitSet();
+            cluster.call(Effect.READS, stubs -> {
+                Pipelined.read(stubs, reads, answer -> {
+                    int index = (int) answer.getId();
+                    if (!answered.get(index)) {
+                        answered.set(index);
+                        if (answer.hasGet()) {
+                            answers.accept(batch.get(index), answer.getGet());
+                        } else {
+                            refused(batch.get(index), answer.getError());
+                        }
+                    }
+                });
+                return batch;
             });
-            return batch;
-        });
+        }
     }
 
     private GetRequest readOf(Row row) {
         return GetRequest.newBuilder()
-                .setBucket(bucket.name())
+                .setBucket(target.bucket().name())
                 .setKey(row.key())
                 .setOptions(readOptions)
                 .build();
     }
 
-    private void plan(KeyState key, GetResponse held, Instant now, List<KeyWrite> writes) {
-        Map<ByteString, Sibling> wanted = CopyTarget.living(key.row.values(), now);
-        // After an unknown outcome, what the read shows may be on one disk only.
-        if (!key.doubtful && holdsExactly(held, wanted)) {
-            count(key, wanted.isEmpty() ? Tally.Outcome.ABSENT : Tally.Outcome.SAME);
+    /** Ends the row, or adds the writes that it needs. */
+    private void plan(KeyState key, GetResponse held, List<KeyWrite> writes) {
+        Instant now = target.now();
+        Map<ByteString, Sibling> wanted = Comparison.living(key.row.values(), now);
+        Holding holding = target.comparison().of(key.row.values(), held, now);
+        TypeName type = target.bucket().type();
+        if (wanted.isEmpty() && target.policy() != OtherValues.MIRROR) {
+            end(key, Result.EMPTY);
+        } else if (!key.doubtful && holding == (wanted.isEmpty() ? Holding.NOTHING : Holding.EQUAL)) {
+            // After an unknown outcome the key is written again, because what the read shows may be on one disk only.
+            end(key, wanted.isEmpty() ? Result.EMPTY : Result.SAME);
+        } else if (target.policy().keeps(holding, key.begun)) {
+            end(key, Result.KEPT);
+        } else if (wanted.size() > 1 && target.bucket().holdsOneValue()) {
+            fail(
+                    key,
+                    "it has " + wanted.size() + " values, and a bucket of the type " + type
+                            + " holds one; merge them with 'kvctl key resolve', and copy again");
         } else {
-            for (Write write : bucket.writes(key.row.key(), wanted, held, now)) {
+            boolean observes = holding != Holding.NOTHING && (type == TypeName.set || type == TypeName.counter);
+            key.purpose = held.getPartial() ? Purpose.REDUCE : observes ? Purpose.REPLACE_OBSERVED : Purpose.REPLACE;
+            key.resultOfWrites = wanted.isEmpty() ? Result.EMPTY : Result.WRITTEN;
+            for (Write write : target.writes().of(key.row.key(), wanted, held, now)) {
                 writes.add(new KeyWrite(key, write));
                 key.unansweredWrites++;
             }
         }
     }
 
-    private boolean holdsExactly(GetResponse held, Map<ByteString, Sibling> wanted) {
-        Map<ByteString, Sibling> present = CopyTarget.living(held.getSiblingsList(), Instant.EPOCH);
-        // A value that was stored twice is a conflict to its readers, except in a set.
-        boolean doubled = held.getSiblingsCount() > present.size() && bucket.type() != TypeName.set;
-        return !held.getPartial()
-                && !doubled
-                && present.size() == wanted.size()
-                && present.values().stream().allMatch(value -> {
-                    Sibling same = wanted.get(value.getValue());
-                    return same != null && Lifetimes.endSeconds(same) == Lifetimes.endSeconds(value);
+    private void write(ClusterConnection cluster, List<KeyWrite> writes) {
+        for (List<KeyWrite> batch : Batches.of(writes, each -> each.write().getSerializedSize() + 16)) {
+            batch.forEach(each -> each.key().begun = true);
+            try {
+                // Each answer counts at once, so that a stream that breaks leaves only the others in doubt.
+                cluster.call(Effect.WRITES, stubs -> {
+                    Pipelined.write(
+                            stubs,
+                            batch.stream().map(KeyWrite::write).toList(),
+                            answer -> answered(batch.get((int) answer.getId()), answer));
+                    return batch;
                 });
+            } catch (CommandFailure failure) {
+                // Without the usual advice to read the keys before another write: the next attempt does that.
+                throw new CommandFailure(failure.exitCode(), failure.text(), null, failure);
+            }
+        }
     }
 
-    private void write(ClusterConnection cluster, List<KeyWrite> batch) {
-        // Each answer counts at once, so that a stream that breaks leaves only the others in doubt.
-        cluster.call(Effect.WRITES, stubs -> {
-            Pipelined.write(stubs, batch.stream().map(KeyWrite::write).toList(), answer -> {
-                KeyState key = batch.get((int) answer.getId()).key();
-                key.unansweredWrites--;
-                if (answer.hasError()) {
-                    key.doubtful |= !REFUSALS.contains(
-                            NodeError.reason(answer.getError()).orElse(""));
-                    refused(key, answer.getError());
-                } else if (key.unansweredWrites == 0
-                        && key.error == null
-                        && key.held != null
-                        && !key.held.getPartial()) {
-                    count(key, answer.hasDelete() ? Tally.Outcome.ABSENT : Tally.Outcome.WRITTEN);
-                }
-            });
-            return batch;
-        });
+    private void answered(KeyWrite sent, Outcome answer) {
+        KeyState key = sent.key();
+        key.unansweredWrites--;
+        if (answer.hasError()) {
+            Status error = answer.getError();
+            key.doubtful |= !isOfTheRow(error)
+                    && !REFUSALS.contains(NodeError.reason(error).orElse(""));
+            if (key.purpose != Purpose.CREATE) {
+                refused(key, error);
+            }
+            return;
+        }
+        key.needsCheck |= key.purpose == Purpose.REPLACE_OBSERVED && mayHaveMissed(sent.write(), answer);
+        if (key.unansweredWrites == 0 && key.error == null && !key.needsCheck && key.purpose != Purpose.REDUCE) {
+            end(key, key.resultOfWrites);
+        }
     }
 
-    private void count(KeyState key, Tally.Outcome outcome) {
-        key.outcome = outcome;
-        tally.count(outcome);
+    /** Nodes report {@code overwrote} if they have read a majority before they removed anything. */
+    private static boolean mayHaveMissed(Write write, Outcome answer) {
+        if (write.hasUpdateSet()) {
+            return write.getUpdateSet().getRemoveCount() > 0
+                    && !answer.getUpdateSet().getReport().getOverwrote();
+        }
+        return !(write.hasPut() ? answer.getPut().getReport() : answer.getDelete().getReport()).getOverwrote();
+    }
+
+    private void check(KeyState key, GetResponse held) {
+        if (target.comparison().isReplaced(key.row.values(), held, target.now())) {
+            end(key, key.resultOfWrites);
+        }
+    }
+
+    private void end(KeyState key, Result result) {
+        key.ended = true;
+        key.result = result;
+        listener.ended(key.row, result);
+    }
+
+    private void fail(KeyState key, String cause) {
+        key.ended = true;
+        listener.failed(key.row, cause);
     }
 
     private void refused(KeyState key, Status error) {
         key.error = error;
-        int code = error.getCode();
-        // The key or its value is the cause, so the other rows can still be stored.
-        if (key.outcome == null && (code == Code.INVALID_ARGUMENT_VALUE || code == Code.ABORTED_VALUE)) {
-            key.outcome = Tally.Outcome.FAILED;
-            tally.failed(key.row, NodeError.describe(error));
+        if (!key.ended && isOfTheRow(error)) {
+            fail(key, NodeError.describe(error));
         }
     }
 
-    private CommandFailure failure(List<KeyState> left) {
-        KeyState first = left.get(0);
+    /** Whether the key or its value is the cause, for example by its size, so that the other rows can still be stored. */
+    private static boolean isOfTheRow(Status error) {
+        return error.getCode() == Code.INVALID_ARGUMENT_VALUE || error.getCode() == Code.ABORTED_VALUE;
+    }
+
+    private CommandFailure failure(KeyState first) {
         Status error = first.error;
         ExitCode exitCode = switch (error == null ? "" : NodeError.reason(error).orElse("")) {
             case "RIGHT_MISSING", "TOKEN_UNKNOWN" -> ExitCode.DENIED;
@@ -202,7 +302,7 @@ final class RowBatch {
                 exitCode,
                 first.row.origin() + ": " + new Key(first.row.key()) + ": "
                         + (error == null ? "the key still holds other values" : NodeError.describe(error))
-                        + (exitCode == ExitCode.UNAVAILABLE && bucket.type() == TypeName.counter
+                        + (exitCode == ExitCode.UNAVAILABLE && target.bucket().type() == TypeName.counter
                                 ? "; counters need all their owners, so that none is counted twice"
                                 : ""),
                 null);
@@ -211,7 +311,7 @@ final class RowBatch {
     /** Nodes cut an exact expiry to the bucket's longest life without an error, and only administrators may ask for that setting. So a read finds out. */
     private void checkLongestLife(ClusterConnection cluster) {
         Row longest = keys.stream()
-                .filter(key -> key.outcome == Tally.Outcome.WRITTEN)
+                .filter(key -> key.result == Result.WRITTEN)
                 .map(key -> key.row)
                 .max(Comparator.comparingLong(row -> endSeconds(row.values())))
                 .orElse(null);
@@ -219,15 +319,15 @@ final class RowBatch {
             return;
         }
         long endSeconds = endSeconds(longest.values());
-        if (bucket.isLongestSoFar(endSeconds - Instant.now().getEpochSecond())) {
+        if (target.needsCheckOfLife(endSeconds - target.now().getEpochSecond())) {
             GetRequest request = readOf(longest);
             List<Sibling> stored =
                     cluster.call(Effect.READS, stubs -> stubs.kv().get(request)).getSiblingsList();
             if (!stored.isEmpty() && endSeconds(stored) < endSeconds - 1) {
-                tally.warn(
+                listener.warn(
                         longest.origin(),
-                        "values expire earlier than their rows say, because the bucket " + bucket.name()
-                                + " has a default TTL or a longest life");
+                        "values expire earlier than their rows say, because the bucket "
+                                + target.bucket().name() + " has a default TTL or a longest life");
             }
         }
     }

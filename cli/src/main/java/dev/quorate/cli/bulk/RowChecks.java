@@ -1,12 +1,12 @@
 package dev.quorate.cli.bulk;
 
+import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.TypeName;
-import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Sibling;
-import dev.quorate.proto.kv.v1.Topology;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,21 +22,22 @@ final class RowChecks {
     private static final int LARGEST_RECORD_BYTES = 1 << 20;
     private static final int MOST_VALUES = 1000;
     private static final Duration LONGEST_LIFE = Duration.ofDays(3650).plusSeconds(1);
+    private static final Duration LARGEST_CLOCK_ERROR = Duration.ofSeconds(5);
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
     private static final Pattern BUCKET_NAME = Pattern.compile("[\\w.-]{0,64}");
 
-    private final Topology topology;
+    private final TimedTopology cluster;
     private final int largestRecordBytes;
     private final @Nullable String chosen;
     private final GlobalOptions options;
     private final Tally tally;
-    private final Map<String, BulkBucket> buckets = new HashMap<>();
+    private final Map<String, BulkTarget> targets = new HashMap<>();
     private String firstNamed = "";
 
     /** @param chosen the bucket for all rows; null for the one that each row names */
-    RowChecks(GetTopologyResponse cluster, @Nullable String chosen, GlobalOptions options, Tally tally) {
-        this.topology = cluster.getTopology();
-        int told = cluster.getLimits().getMaxRecordBytes();
+    RowChecks(TimedTopology cluster, @Nullable String chosen, GlobalOptions options, Tally tally) {
+        this.cluster = cluster;
+        int told = cluster.limits().getMaxRecordBytes();
         this.largestRecordBytes = told == 0 ? LARGEST_RECORD_BYTES : told;
         this.chosen = chosen;
         this.options = options;
@@ -45,12 +46,14 @@ final class RowChecks {
 
     /** Null if the row has failed. */
     @Nullable
-    BulkBucket admit(Row row) {
+    BulkTarget admit(Row row) {
         if (!BUCKET_NAME.matcher(row.bucket()).matches()) {
             tally.failed(row, "the name of a bucket is 1 to 64 of A-Z a-z 0-9 . _ -");
             return null;
         }
-        BulkBucket bucket = bucketOf(row);
+        requireRightClock(row);
+        BulkTarget target = targetOf(row);
+        BulkBucket bucket = target.bucket();
         String refusal = refusal(row, bucket);
         if (refusal != null) {
             tally.failed(row, refusal);
@@ -72,10 +75,23 @@ final class RowChecks {
                     row.origin(),
                     "each row replaces a whole set; several items of one key belong into the 'siblings' of one row");
         }
-        return bucket;
+        return target;
     }
 
-    private BulkBucket bucketOf(Row row) {
+    /** The sources have turned each time to live into a time by this machine's clock, and a row does not say which of the two it had. */
+    private void requireRightClock(Row row) {
+        Duration error = cluster.clockError();
+        if (error.abs().compareTo(LARGEST_CLOCK_ERROR) > 0 && row.values().stream().anyMatch(Sibling::hasExpireTime)) {
+            throw CommandFailure.precondition(
+                    row.origin() + ": the row expires, and the clock of this machine is "
+                            + Quantities.duration(error.abs().toMillis())
+                            + (error.isNegative() ? " behind" : " ahead of")
+                            + " the cluster's time; nothing was stored from this row on",
+                    "set the clock of this machine, and run the command again");
+        }
+    }
+
+    private BulkTarget targetOf(Row row) {
         if (firstNamed.isEmpty()) {
             firstNamed = row.bucket();
         }
@@ -85,14 +101,14 @@ final class RowChecks {
                             + ", whose keys would replace each other in " + chosen,
                     "leave out --bucket, or import the rows of one bucket at a time");
         }
-        return buckets.computeIfAbsent(
+        return targets.computeIfAbsent(
                 chosen != null ? chosen : row.bucket().isEmpty() ? "default" : row.bucket(),
-                name -> BulkBucket.named(
-                        topology,
+                name -> BulkTarget.ofImport(cluster, BulkBucket.named(
+                        cluster.topology(),
                         name,
                         "choose another with --bucket, or create it: "
                                 + options.inSameCluster("kvctl bucket create " + name
-                                        + (row.type() == null ? "" : " --type " + row.type()))));
+                                        + (row.type() == null ? "" : " --type " + row.type())))));
     }
 
     private @Nullable String refusal(Row row, BulkBucket bucket) {
@@ -105,8 +121,8 @@ final class RowChecks {
         if (row.type() == TypeName.set && bucket.type() != TypeName.set) {
             return "it is a set, and the bucket " + bucket.name() + " has the type " + bucket.type();
         }
-        Instant now = Instant.now();
-        Collection<Sibling> values = CopyTarget.living(row.values(), now).values();
+        Instant now = cluster.now();
+        Collection<Sibling> values = Comparison.living(row.values(), now).values();
         if (values.size() > (bucket.holdsOneValue() ? 1 : MOST_VALUES)) {
             return "it has " + values.size() + " values, and a key in a bucket of the type " + bucket.type() + " holds "
                     + (bucket.holdsOneValue() ? "one" : "at most " + MOST_VALUES);

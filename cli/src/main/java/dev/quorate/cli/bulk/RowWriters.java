@@ -19,15 +19,13 @@ final class RowWriters implements AutoCloseable {
     private final List<Lane> lanes = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private final Doubts doubts = new Doubts();
     private final Supplier<RotatingConnection> connections;
-    private final boolean allOwners;
+    private final BulkWriter writer;
     private final Tally tally;
 
-    /** @param allOwners whether the read before each write asks all owners */
-    RowWriters(int count, Supplier<RotatingConnection> connections, boolean allOwners, Tally tally) {
+    RowWriters(int count, Supplier<RotatingConnection> connections, BulkWriter writer, Tally tally) {
         this.connections = connections;
-        this.allOwners = allOwners;
+        this.writer = writer;
         this.tally = tally;
         for (int i = 0; i < count; i++) {
             Lane lane = new Lane();
@@ -38,32 +36,29 @@ final class RowWriters implements AutoCloseable {
     }
 
     /** Waits for room. Throws the failure of any thread. */
-    void add(BulkBucket bucket, Row row) throws InterruptedException {
+    void add(BulkTarget target, Row row) throws InterruptedException {
         // The low bits of the hash alone follow patterns in the keys.
         int mixed = row.key().hashCode() * 0x9e3779b9 >>> 16;
-        if (lanes.get(mixed % lanes.size()).add(bucket, row)) {
+        if (lanes.get(mixed % lanes.size()).add(target, row)) {
             tally.count(Tally.Outcome.SUPERSEDED);
         }
         throwFailure();
     }
 
     /** Waits until all rows are counted. */
-    Doubts finish() throws InterruptedException {
+    void finish() throws InterruptedException {
         lanes.forEach(Lane::end);
         for (Thread thread : threads) {
             thread.join();
         }
         throwFailure();
-        return doubts;
     }
 
     private void serve(Lane lane) {
         try (RotatingConnection cluster = connections.get()) {
             for (var taken = lane.take(); !taken.isEmpty() && failure.get() == null; taken = lane.take()) {
-                for (Map.Entry<BulkBucket, Map<ByteString, Row>> rows : taken.entrySet()) {
-                    RowBatch batch = new RowBatch(
-                            rows.getKey(), List.copyOf(rows.getValue().values()), allOwners, tally);
-                    doubts.note(rows.getKey(), cluster.patiently(batch::attempt));
+                for (Map.Entry<BulkTarget, Map<ByteString, Row>> rows : taken.entrySet()) {
+                    writer.store(cluster, rows.getKey(), List.copyOf(rows.getValue().values()), tally);
                 }
             }
         } catch (InterruptedException | RuntimeException | Error e) {

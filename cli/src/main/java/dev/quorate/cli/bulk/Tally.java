@@ -1,5 +1,6 @@
 package dev.quorate.cli.bulk;
 
+import dev.quorate.cli.bulk.RowListener.Result;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.Key;
 import java.util.HashSet;
@@ -8,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 
 /** What became of the rows of one run. Each row is counted once, and each one that failed is named. Safe for several threads. */
-final class Tally {
+final class Tally implements RowListener {
     private static final int MOST_WARNINGS = 100;
 
     private final Consumer<String> messages;
@@ -34,6 +35,17 @@ final class Tally {
         counts.incrementAndGet(outcome.ordinal());
     }
 
+    @Override
+    public void ended(Row row, Result result) {
+        count(
+                switch (result) {
+                    case WRITTEN -> Outcome.WRITTEN;
+                    case SAME -> Outcome.SAME;
+                    case EMPTY -> Outcome.ABSENT;
+                    case KEPT -> Outcome.FAILED;
+                });
+    }
+
     long of(Outcome outcome) {
         return counts.get(outcome.ordinal());
     }
@@ -48,12 +60,14 @@ final class Tally {
         messages.accept("failed: " + origin + ": " + cause);
     }
 
-    void failed(Row row, String cause) {
+    @Override
+    public void failed(Row row, String cause) {
         failed(row.origin(), row.key().isEmpty() ? cause : new Key(row.key()) + ": " + cause);
     }
 
     /** Prints each text once, with the first row that it applies to. */
-    synchronized void warn(Row.Origin origin, String text) {
+    @Override
+    public synchronized void warn(Row.Origin origin, String text) {
         if (warned.size() <= MOST_WARNINGS && warned.add(text)) {
             messages.accept(
                     warned.size() > MOST_WARNINGS

@@ -1,4 +1,4 @@
-/** Import, export, and the deletion of many keys. */
+/** Import, export, the deletion of many keys, and the writer that they share with copies and restores. */
 @NullMarked
 package dev.quorate.cli.bulk;
 

@@ -7,12 +7,16 @@ import com.google.protobuf.Timestamp;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A value that has a minute and 250 ms left replaces one in a linearizable bucket. */
+/** The writes for values that replace others. The original has a minute and 250 ms left. */
 class CopyWritesTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
     private static final ByteString WORD = ByteString.copyFromUtf8("word");
@@ -29,7 +33,7 @@ class CopyWritesTest {
     @Test
     void belowLevelEightAShorterLifeIsSentAsWhatRemains() {
         assertThat(replacing(living(3600), false))
-                .isEqualTo(WriteOptions.newBuilder()
+                .isEqualTo(bucket(TypeName.linearizable).writeOptions().toBuilder()
                         .setExpireAfter(
                                 com.google.protobuf.Duration.newBuilder().setSeconds(61))
                         .build());
@@ -40,10 +44,62 @@ class CopyWritesTest {
         assertThat(replacing(living(30), true).getKeptExpiry().getExpireTime()).isEqualTo(ORIGINAL.getExpireTime());
     }
 
+    @Test
+    void aSetTakesTwoWritesHoweverManyExpiriesItHas() {
+        List<Sibling> items = new ArrayList<>(List.of(Sibling.newBuilder().setValue(WORD).build()));
+        for (int number = 1; number < 1000; number++) {
+            items.add(item("item" + number, number));
+        }
+
+        List<UpdateSetRequest> updates = updates(items, List.of(), true);
+
+        assertThat(updates).extracting(UpdateSetRequest::getAddCount).containsExactly(1, 999);
+        assertThat(updates.get(0).getOptions().hasExpireTime()).isFalse();
+        assertThat(updates.get(1).getAddExpireTimesList())
+                .isEqualTo(items.stream().skip(1).map(Sibling::getExpireTime).toList());
+        assertThat(updates.get(1).getOptions().getExpireTime())
+                .isEqualTo(items.get(999).getExpireTime());
+    }
+
+    @Test
+    void belowLevelEightASetTakesOneWriteForEachExpiry() {
+        assertThat(updates(List.of(item("a", 10), item("b", 20), item("c", 10)), List.of(), false))
+                .allMatch(update -> update.getAddExpireTimesCount() == 0)
+                .extracting(UpdateSetRequest::getAddCount)
+                .containsExactly(2, 1);
+    }
+
+    @Test
+    void itemsThatTheRowLacksOrEndsEarlierAreRemoved() {
+        List<Sibling> held = List.of(item("shorter", 90), item("longer", 10), item("gone", 10));
+
+        UpdateSetRequest update = updates(List.of(item("shorter", 50), item("longer", 50)), held, true)
+                .get(0);
+
+        assertThat(update.getRemoveList().stream().map(ByteString::toStringUtf8))
+                .containsExactly("gone", "shorter");
+    }
+
+    private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present, boolean namesTimes) {
+        GetResponse held = GetResponse.newBuilder().addAllSiblings(present).build();
+        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, namesTimes)
+                .of(WORD, Comparison.living(items, NOW), held, NOW).stream()
+                        .map(write -> write.getUpdateSet())
+                        .toList();
+    }
+
+    private static Sibling item(String value, int seconds) {
+        return living(seconds).toBuilder().setValue(ByteString.copyFromUtf8(value)).build();
+    }
+
+    private static BulkBucket bucket(TypeName type) {
+        return new BulkBucket(Topology.Bucket.newBuilder().setName("passes").setType(type.type()).build());
+    }
+
     private static WriteOptions replacing(Sibling present, boolean namesTimes) {
         GetResponse held =
                 GetResponse.newBuilder().addSiblings(present).setContext(WORD).build();
-        return new CopyWrites("passes", TypeName.linearizable, CopyWrites.Expiry.REMAINING_LIFE, namesTimes)
+        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false, namesTimes)
                 .of(WORD, Map.of(WORD, ORIGINAL), held, NOW)
                 .get(0)
                 .getPut()

@@ -1,0 +1,85 @@
+package dev.quorate.cli.bucket;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.bulk.BulkTarget;
+import dev.quorate.cli.bulk.BulkWriter;
+import dev.quorate.cli.bulk.CopyTally;
+import dev.quorate.cli.bulk.RowListener;
+import dev.quorate.cli.bulk.RowListener.Result;
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.RotatingConnection;
+import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Gives the pages of a scan to the writer of {@code bucket copy}, and names the keys that a scan could not deliver whole. */
+final class PageCopier implements RowListener {
+    private final BulkWriter writer;
+    private final BulkTarget target;
+    private final Topology targetTopology;
+    private final CopyTally tally;
+    private final Set<ByteString> partial = new HashSet<>();
+
+    PageCopier(BulkWriter writer, BulkTarget target, Topology targetTopology, CopyTally tally) {
+        this.writer = writer;
+        this.target = target;
+        this.targetTopology = targetTopology;
+        this.tally = tally;
+    }
+
+    void copy(String from, List<ScanResponse.Entry> page, RotatingConnection cluster) throws InterruptedException {
+        Row.Origin origin = new Row.Origin(from, 0);
+        List<Row> rows = new ArrayList<>();
+        partial.clear();
+        for (ScanResponse.Entry entry : page) {
+            requireExpiry(entry);
+            rows.add(new Row(origin, "", null, entry.getKey(), entry.getSiblingsList()));
+            if (entry.getPartial()) {
+                partial.add(entry.getKey());
+            }
+        }
+        writer.store(cluster, target, rows, this);
+    }
+
+    /** Nodes of earlier releases would keep the value for ever. */
+    private void requireExpiry(ScanResponse.Entry entry) {
+        if (!Levels.allowLifecycle(targetTopology)
+                && entry.getSiblingsList().stream().anyMatch(Sibling::hasExpireTime)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    new Key(entry.getKey()) + " expires, which needs level 3 in the target cluster; the copy"
+                            + " stopped before this key [NOT_BUILT]",
+                    "run 'kvctl cluster upgrade' in the target cluster");
+        }
+    }
+
+    @Override
+    public void ended(Row row, Result result) {
+        if (result != Result.KEPT && partial.contains(row.key())) {
+            failed(
+                    row,
+                    "only the concurrent values that fit into one answer were copied; merge them with 'kvctl key"
+                            + " resolve', and copy again with --overwrite");
+        } else {
+            tally.ended(row, result);
+        }
+    }
+
+    @Override
+    public void failed(Row row, String cause) {
+        tally.failed(row, cause);
+    }
+
+    @Override
+    public void warn(Row.Origin origin, String text) {
+        tally.warn(origin, text);
+    }
+}
