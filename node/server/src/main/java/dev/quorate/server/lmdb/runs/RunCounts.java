@@ -8,6 +8,7 @@ public final class RunCounts {
     public final LongAdder flushes = new LongAdder();
     public final LongAdder flushedBytes = new LongAdder();
     public final LongAdder flushStalls = new LongAdder();
+    public final LongAdder flushesAtValueFileLimit = new LongAdder();
     public final LongAdder mergedBytes = new LongAdder();
     public final LongAdder merges = new LongAdder();
     public final LongAdder damagedRuns = new LongAdder();
@@ -34,7 +35,7 @@ public final class RunCounts {
         metrics.gauge("storage_awaiting_merge_bytes", "Data in runs whose merge is due", merger::awaitingBytes);
         metrics.gauge(
                 "storage_value_files",
-                "Files of large records",
+                "Files of large records; there are no more than 1024",
                 () -> store.root().values().runCount());
         metrics.gauge(
                 "storage_value_file_bytes",
@@ -43,6 +44,10 @@ public final class RunCounts {
         metrics.total("storage_values_read_total", "Records read from value files", valuesRead::sum);
         metrics.total("storage_flushed_bytes_total", "Data that flushes wrote to runs", flushedBytes::sum);
         metrics.total("storage_flush_stalls_total", "Flushes that had to wait for a merge", flushStalls::sum);
+        metrics.total(
+                "storage_flushes_at_value_file_limit_total",
+                "Flushes that left large records in their run, because the value files were at their limit",
+                flushesAtValueFileLimit::sum);
         metrics.total("storage_merged_bytes_total", "Data that merges wrote to runs", mergedBytes::sum);
         metrics.total("storage_runs_damaged_total", "Times that the file of a run was found damaged", damagedRuns::sum);
         metrics.total("storage_merges_total", "Completed merges of runs", merges::sum);

@@ -121,10 +121,16 @@ public final class RunStore {
     /** Adds the entries to the root as its newest run, with a value file for large records. One thread at a time may flush. After a lack of room, nothing has changed. */
     public void flush(RunCursor entries, long lsn, Pace pace, ManifestCommit transaction) throws IOException {
         boolean first = root.runCount() == 0;
-        RunOutput output = new RunOutput(folder, this::nextId, entries, pace).separatingValues();
-        List<Run> written = write(output, entries, 0, lsn, range -> first);
+        // At the limit, large records stay in the run. Waiting for a merge of value files instead would hold up the
+        // deletes that a full disk needs to make room for that merge.
+        boolean separates = root.values().runCount() < ValuePolicy.MOST_FILES;
+        RunOutput output = new RunOutput(folder, this::nextId, entries, pace);
+        List<Run> written = write(separates ? output.separatingValues() : output, entries, 0, lsn, range -> first);
         commit(List.of(), written, transaction);
         counts.flushes.increment();
+        if (!separates) {
+            counts.flushesAtValueFileLimit.increment();
+        }
         written.forEach(run -> counts.flushedBytes.add(run.info().bytes()));
     }
 

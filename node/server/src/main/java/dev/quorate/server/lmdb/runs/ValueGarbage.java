@@ -161,7 +161,7 @@ public final class ValueGarbage {
     /** Whether merges of value files fall behind the flushes. */
     boolean pilesUp(MergePolicy merges) {
         RunRange values = store.root().values();
-        return values.runCount() > ValuePolicy.MOST_FILES
+        return values.runCount() > ValuePolicy.HURRIED_FILES
                 || policy(values, merges).deadShare() > HURRIED_SHARE;
     }
 

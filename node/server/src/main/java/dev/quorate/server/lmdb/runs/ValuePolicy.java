@@ -11,7 +11,9 @@ final class ValuePolicy {
     /** Beyond this, neighbours of similar size are joined. */
     static final int USUAL_FILES = 256;
     /** Beyond this, any neighbours are joined, and before all other work. */
-    static final int MOST_FILES = 512;
+    static final int HURRIED_FILES = 512;
+    /** With this many, a flush adds no further file. */
+    static final int MOST_FILES = 1024;
 
     private static final int JOINED_FILES = 8;
     private static final int LARGEST_MERGE_PART = 32;
@@ -37,7 +39,7 @@ final class ValuePolicy {
     /** @param stalePart files are rewritten, the deadest first, while all dead bytes exceed this part of the live ones */
     @Nullable
     Merge due(int stalePart) {
-        if (files.size() > MOST_FILES) {
+        if (files.size() > HURRIED_FILES) {
             // Garbage must not keep the number of files growing.
             return smallestNeighbours();
         }
@@ -95,7 +97,7 @@ final class ValuePolicy {
         }
         // Without the demand for similar sizes, one large file would be rewritten again and again with a few new ones.
         Merge similar = smallestNeighbours(values.bytes() / LARGEST_MERGE_PART, 1.5 / JOINED_FILES);
-        return similar == null && files.size() > MOST_FILES ? smallestNeighbours(Long.MAX_VALUE, 1) : similar;
+        return similar == null && files.size() > HURRIED_FILES ? smallestNeighbours(Long.MAX_VALUE, 1) : similar;
     }
 
     /** @param mostShare of one file in the live bytes of them all */

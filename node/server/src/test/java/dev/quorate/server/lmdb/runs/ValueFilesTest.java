@@ -2,6 +2,7 @@ package dev.quorate.server.lmdb.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.Storage.KeyRange;
@@ -178,7 +179,7 @@ class ValueFilesTest {
                     List.of(SizedRun.of(
                             lsn, RangeId.VALUES, lsn, random.nextLong(tableBytes * 3 / 4, tableBytes * 5 / 4))));
             int files = root.values().runCount();
-            assertThat(files).isLessThanOrEqualTo(ValuePolicy.MOST_FILES + 1);
+            assertThat(files).isLessThanOrEqualTo(ValuePolicy.HURRIED_FILES + 1);
             Merge merge = files > ValuePolicy.USUAL_FILES
                     ? new ValuePolicy(root.values(), new double[files], tableBytes).due(2)
                     : null;
@@ -194,6 +195,32 @@ class ValueFilesTest {
         double writes = 1 + (double) mergedBytes / root.fileBytes();
         System.out.printf(Locale.ROOT, "1 TiB of large records: %.1f writes of each%n", writes);
         assertThat(writes).isLessThan(5);
+    }
+
+    @Test
+    void atTheLimitOfFilesAFlushKeepsLargeRecordsInItsRun() throws IOException {
+        // These stand for the files that merges have not caught up with.
+        List<Run> backlog = LongStream.range(1, ValuePolicy.MOST_FILES)
+                .mapToObj(file -> SizedRun.of(-file, RangeId.VALUES, -file, LARGE))
+                .toList();
+        runs.store.commit(List.of(), backlog, (removed, added) -> {});
+        model.putAll(TestRuns.anyEntries(random, 10, LARGE));
+        runs.flush(model);
+        assertThat(runs.store.root().values().runCount()).isEqualTo(ValuePolicy.MOST_FILES);
+
+        model.replaceAll((key, former) -> TestRuns.anyRecord(random, LARGE));
+        runs.flush(model);
+
+        assertThat(runs.store.root().values().runCount()).isEqualTo(ValuePolicy.MOST_FILES);
+        assertThat(runs.store.counts().flushesAtValueFileLimit.sum()).isOne();
+        assertThat(runs.scan(KeyRange.ALL)).isEqualTo(model);
+
+        runs.store.commit(backlog, List.of(), (removed, added) -> {});
+        flushAndSettle(TestRuns.anyEntries(random, 5, LARGE));
+        assertThat(runs.store.root().values().entries())
+                .as("the new records, without the overwritten ones")
+                .isEqualTo(5);
+        assertThat(runs.scan(KeyRange.ALL)).isEqualTo(model);
     }
 
     /** Since the last call. */
