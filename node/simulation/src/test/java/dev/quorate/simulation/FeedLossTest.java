@@ -2,6 +2,15 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.simulation.world.Tuning;
+import dev.quorate.simulation.world.Subject;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.VersionRules;
+import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.replica.ChangeRules;
+import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.topology.RegisterRules;
+import org.junit.jupiter.api.BeforeEach;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientChanges;
@@ -19,12 +28,18 @@ import org.junit.jupiter.api.Test;
 
 /** The cursors of a bucket expire when all replicas of some of its keys are lost, and only then (changes.md X12). */
 class FeedLossTest {
-    private final OperatedCluster site = OperatedCluster.start(1, 2);
+    private OperatedCluster site;
 
     // By the N of the bucket.
     private final Map<Integer, Bytes> cursors = new TreeMap<>();
 
-    FeedLossTest() {
+    @BeforeEach
+    void start() {
+        start(new Subject());
+    }
+
+    private void start(Subject subject) {
+        site = OperatedCluster.start(1, 2, 4, Tuning.DEFAULTS, subject);
         for (int n = 1; n <= 3; n++) {
             site.create(new Bucket("n" + n, 1000 + n, n, n / 2 + 1, n / 2 + 1, Bucket.BlindWrites.OVERWRITE_SEEN)
                     .withFeed(ChangeFeed.of(3600)));
@@ -83,6 +98,67 @@ class FeedLossTest {
         List.of(3, 4).forEach(site.cluster()::kill);
         site.commit(new StagedChange.Replace(null, true), 3, 4);
         assertExpired(1, 2);
+    }
+
+    // ---- Planted mistakes. Each repeats a story from above, and leaves a cursor valid although keys of its bucket are lost.
+
+    @Test
+    void aPlanThatKeepsTheFeedIsCaught() {
+        start(agreeingBy(new RegisterRules() {
+            @Override
+            public ChangeFeed afterLoss(ChangeFeed feed, RingVersion ring) {
+                return feed;
+            }
+        }));
+        site.cluster().kill(4);
+        site.commit(new StagedChange.Replace(null, true), 4);
+        assertExpired();
+    }
+
+    @Test
+    void aNodeThatKeepsQuietAboutItsLostDiskIsCaught() {
+        start(agreeingBy(new RegisterRules() {
+            @Override
+            public boolean losesKeysWithOneDisk(Bucket bucket) {
+                return false;
+            }
+        }));
+        loseDisk(4);
+        site.commit(new StagedChange.Leave(), 4);
+        assertExpired();
+    }
+
+    @Test
+    void aRoundThatReliesOnTheRingAloneIsCaught() {
+        ChangeRules trusting = new ChangeRules() {
+            @Override
+            public boolean hasLostOnlyReplicas(int replicas, long logOfCursor, long logOfMember) {
+                return false;
+            }
+        };
+        start(new Subject() {
+            @Override
+            public SafetyRules rules(Metrics metrics) {
+                return new SafetyRules(new VersionRules((kept, dropped) -> {})) {
+                    @Override
+                    public ChangeRules changes() {
+                        return trusting;
+                    }
+                };
+            }
+        });
+        List.of(2, 3).forEach(site.cluster()::kill);
+        loseDisk(4);
+        assertThat(expired()).isEmpty();
+    }
+
+    private static Subject agreeingBy(RegisterRules planted) {
+        return new Subject() {
+            @Override
+            public RegisterRules registerRules() {
+                return planted;
+            }
+        };
     }
 
     private void loseDisk(int node) {

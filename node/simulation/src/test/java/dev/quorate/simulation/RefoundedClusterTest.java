@@ -2,6 +2,8 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.runtime.RandomSource;
+import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Mutation;
@@ -22,10 +24,9 @@ class RefoundedClusterTest {
     private static final Bucket SETS = bucket(BucketType.SET, 1001);
 
     private final Plan plan = TypePlans.restarts(1, BucketType.COUNTER, 0);
-    private final Fleet fleet =
-            new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), cluster -> List.of(), new Subject());
-    private final OperatedCluster east = new OperatedCluster(fleet, fleet.cluster(1));
-    private final OperatedCluster west = new OperatedCluster(fleet, fleet.cluster(2));
+    private Fleet fleet;
+    private OperatedCluster east;
+    private OperatedCluster west;
 
     @Test
     void anIncrementBelowTheFormerCutCounts() {
@@ -37,6 +38,28 @@ class RefoundedClusterTest {
         east.create(COUNTERS);
         link();
         assertValue(105);
+    }
+
+    @Test
+    void aShareGroupThatBothFoundingsHaveIsCaught() {
+        RegisterRules byClusterNumber = new RegisterRules() {
+            @Override
+            public Bucket asCreated(Bucket asked, RandomSource random) {
+                return asked;
+            }
+        };
+        foundBoth(new Subject() {
+            @Override
+            public RegisterRules registerRules() {
+                return byClusterNumber;
+            }
+        });
+        incrementUntilFolded(1);
+        foundEastAgain();
+        east.mutate(COUNTERS, new Mutation.Increment(100));
+        link();
+        // The sum of the former founding drops the new share, and with it the acknowledged increment.
+        assertValue(5);
     }
 
     @Test
@@ -69,6 +92,13 @@ class RefoundedClusterTest {
     }
 
     private void foundBoth() {
+        foundBoth(new Subject());
+    }
+
+    private void foundBoth(Subject subject) {
+        fleet = new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), cluster -> List.of(), subject);
+        east = new OperatedCluster(fleet, fleet.cluster(1));
+        west = new OperatedCluster(fleet, fleet.cluster(2));
         found(east);
         found(west);
         link();

@@ -111,6 +111,11 @@ public class ChangeRules {
         return position < trimmedTo;
     }
 
+    /** Whether a member with another log than the cursor knows has lost keys that no other member can list (X12). */
+    public boolean hasLostOnlyReplicas(int replicas, long logOfCursor, long logOfMember) {
+        return replicas == 1 && logOfCursor != logOfMember;
+    }
+
     /** Whether a scan of a bucket with a feed shows a value only if it has not expired on some owner (X11). */
     public boolean ownersJudgeExpiryInScans() {
         return true;

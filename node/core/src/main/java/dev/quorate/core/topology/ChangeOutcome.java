@@ -37,10 +37,10 @@ public sealed interface ChangeOutcome {
     }
 
     /**
-     * The voters were asked, and too few answered in time: the change may have been made, or a later change may still
+     * The voters were asked to accept it, and this node did not see that through: the change may have been made, or a later change may still
      * complete it. Read the ring before you repeat the change.
      *
-     * @param because why too few answered
+     * @param because what stopped it
      */
     record Unknown(Rejection because) implements ChangeOutcome {
         @Override

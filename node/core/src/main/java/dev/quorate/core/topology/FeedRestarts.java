@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.Objects;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
@@ -17,21 +18,23 @@ final class FeedRestarts {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final NodeContext node;
+    private final RegisterRules rules;
     private final RingKeeper keeper;
     private final Proposer proposer;
     private boolean reporting;
 
-    FeedRestarts(NodeContext node, RingKeeper keeper, Proposer proposer) {
+    FeedRestarts(NodeContext node, RegisterRules rules, RingKeeper keeper, Proposer proposer) {
         this.node = node;
+        this.rules = rules;
         this.keeper = keeper;
         this.proposer = proposer;
     }
 
     /** The catalog for the ring that follows {@code ring}. */
-    static BucketCatalog restarted(BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
+    static BucketCatalog restarted(RegisterRules rules, BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
         return catalog.withBuckets(catalog.buckets().stream()
                 .map(bucket -> bucket.feed().isOn() && hasLostKeys.test(bucket)
-                        ? bucket.withFeed(bucket.feed().restartedAfter(ring))
+                        ? bucket.withFeed(rules.afterLoss(bucket.feed(), ring))
                         : bucket)
                 .toList());
     }
@@ -47,14 +50,14 @@ final class FeedRestarts {
 
     /** This node lacks records that it had. It repeats the change of the ring until that is committed. */
     void diskLost() {
-        if (!reporting && hasFeed(FeedRestarts::hasOneReplica)) {
+        if (!reporting && hasFeed(rules::losesKeysWithOneDisk)) {
             reporting = true;
             node.timers().after(Duration.ZERO, this::report);
         }
     }
 
     private void report() {
-        restart(FeedRestarts::hasOneReplica, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
+        restart(rules::losesKeysWithOneDisk, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
             reporting = !(outcome instanceof ChangeOutcome.Committed);
             if (reporting) {
                 node.timers().after(RETRY, this::report);
@@ -74,16 +77,19 @@ final class FeedRestarts {
                     if (read) {
                         proposer.submit(change(keeper.state().version(), hasLostKeys), half, done);
                     } else {
-                        done.accept(new ChangeOutcome.Rejected(Rejection.of(Rejection.Reason.NO_VOTER_MAJORITY)
-                                .with("voters", keeper.state().voters())));
+                        done.accept(new ChangeOutcome.Rejected(Objects.requireNonNullElse(
+                                proposer.obstacle(),
+                                Rejection.of(Rejection.Reason.NO_VOTER_MAJORITY)
+                                .with("voters", keeper.state().voters()))));
                     }
                 })
                 .begin();
     }
 
-    private static Change change(RingVersion afterLoss, Predicate<Bucket> hasLostKeys) {
+    private Change change(RingVersion afterLoss, Predicate<Bucket> hasLostKeys) {
         return ring -> {
             BucketCatalog next = restarted(
+                    rules,
                     ring.buckets(),
                     ring.version(),
                     hasLostKeys.and(bucket -> bucket.feed().sinceRing() <= afterLoss.packed()));
@@ -96,9 +102,5 @@ final class FeedRestarts {
     private boolean hasFeed(Predicate<Bucket> which) {
         return keeper.state().buckets().buckets().stream()
                 .anyMatch(which.and(bucket -> bucket.feed().isOn()));
-    }
-
-    private static boolean hasOneReplica(Bucket bucket) {
-        return bucket.n() == 1;
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.Map;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Ballot;
@@ -44,6 +45,9 @@ final class Proposer {
     /** What one voter answered in a prepare. */
     private record Promise(Ballot accepted, @Nullable RingState value) {}
 
+    /** A ring of the voters that the keeper refused while it had the version {@code own}. */
+    private record RefusedRing(RingVersion own, RingVersion version, int slots) {}
+
     // Voters that abstained when they were asked last: they may have forgotten their promises.
     private final SortedSet<NodeId> abstaining = new TreeSet<>();
     private final NodeContext context;
@@ -57,6 +61,7 @@ final class Proposer {
     private final Metrics.Counter attempts;
     private final Metrics.Counter refused;
     private @Nullable Proposal current;
+    private @Nullable RefusedRing refusedRing;
 
     /** Set only during {@link #askedBy}. */
     private @Nullable Predicate<RingState> callerIsAdmin;
@@ -75,6 +80,26 @@ final class Proposer {
         this.attempts = metrics.counter("ring_attempts_total", "Ballots begun");
         this.refused = metrics.counter("ring_changes_refused_total", "Changes refused: too many waiting");
         metrics.gauge("ring_changes_waiting", "Changes waiting", line::size);
+        metrics.gauge(
+                "ring_refused",
+                "1 while this node refuses the ring of the voters, and so can make no change",
+                () -> obstacle() == null ? 0 : 1);
+    }
+
+    /** Why no change can succeed on this node, whatever the voters answer; null if one can. It ends when the node adopts another ring. */
+    @Nullable
+    Rejection obstacle() {
+        Rejection rejection = Rejection.of(Rejection.Reason.RING_REFUSED).with("node", self);
+        if (keeper.isOldCopy()) {
+            return rejection.with("because", "its data directory is an old copy");
+        }
+        RefusedRing ring = refusedRing;
+        return ring == null || !ring.own.equals(keeper.version())
+                ? null
+                : rejection.with(
+                        "because",
+                        "ring " + ring.version + " has " + ring.slots + " slots, fewer than the "
+                                + keeper.state().table().slots() + " of its own ring " + ring.own);
     }
 
     /** Changes the ring. Calls {@code done} once, when this node has adopted the outcome or the timeout has passed. */
@@ -236,6 +261,12 @@ final class Proposer {
 
         private final SortedSet<NodeId> accepted = new TreeSet<>();
         private final SortedSet<NodeId> answeredLast = new TreeSet<>();
+        /** Voters whose latest answer was that they cannot vote. */
+        private final SortedMap<NodeId, PeerReply.Refusal> unable = new TreeMap<>();
+
+        /** Whether the voters have accepted a ring that this node is storing. */
+        private boolean storing;
+
         private Ballot ballot = Ballot.NONE;
         /** Answers of earlier phases are ignored. */
         private int phase;
@@ -252,9 +283,20 @@ final class Proposer {
         }
 
         void begin() {
+            if (endsAtObstacle()) {
+                return;
+            }
             known = keeper.state();
             also = null;
             prepare();
+        }
+
+        private boolean endsAtObstacle() {
+            Rejection obstacle = obstacle();
+            if (obstacle != null) {
+                fail(obstacle);
+            }
+            return obstacle != null;
         }
 
         private List<RingState> needed() {
@@ -291,6 +333,7 @@ final class Proposer {
 
         private void promised(NodeId voter, RingState asked, @Nullable PeerReply reply) {
             outstanding--;
+            unable.remove(voter);
             if (reply instanceof PeerReply.RingPromised promise) {
                 answeredLast.add(voter);
                 heardOf(promise.accepted());
@@ -313,6 +356,8 @@ final class Proposer {
             if (reply instanceof PeerReply.BallotRefused lost) {
                 answeredLast.add(voter);
                 heardOf(lost.promised());
+            } else if (reply instanceof PeerReply.Refused cannot) {
+                unable.put(voter, cannot.refusal());
             }
         }
 
@@ -478,6 +523,7 @@ final class Proposer {
                 boolean isWriteBack,
                 @Nullable PeerReply reply) {
             outstanding--;
+            unable.remove(voter);
             if (reply instanceof PeerReply.RingAccepted) {
                 answeredLast.add(voter);
                 accepted.add(voter);
@@ -497,20 +543,28 @@ final class Proposer {
         private void committed(RingState value, boolean isWriteBack) {
             commits.increment();
             RingState base = keeper.state();
+            storing = true;
             keeper.adopt(value, () -> {
+                storing = false;
                 keeper.spread(base);
+                if (keeper.version().compareTo(value.version()) < 0) {
+                    // Each further ballot would find this ring again, and cost every voter two syncs.
+                    refusedRing = new RefusedRing(
+                            keeper.version(), value.version(), value.table().slots());
+                }
                 if (over) {
                     return;
                 }
                 if (!isWriteBack || inDoubt.contains(value)) {
                     end(new ChangeOutcome.Committed(value));
-                } else if (keeper.version().compareTo(value.version()) < 0) {
-                    // The keeper has refused this ring, and the next ballot would find it again.
-                    pause();
                 } else {
                     begin();
                 }
             });
+            if (storing) {
+                // The keeper never calls back if this ring has shown the disk to be an old copy.
+                endsAtObstacle();
+            }
         }
 
         /** Tries again after a random delay, for example if another node proposes as well, or too few answer. */
@@ -527,17 +581,34 @@ final class Proposer {
         }
 
         private void timeIsUp() {
-            if (over) {
-                return;
+            if (!over && !endsAtObstacle()) {
+                fail(storing ? Rejection.of(Rejection.Reason.RING_NOT_STORED).with("node", self) : noMajority());
             }
-            List<RingState> rings = needed();
-            SortedSet<NodeId> silent = votersOf(rings);
-            silent.removeAll(answeredLast);
+        }
+
+        /** Tells the voters that do not answer from those that cannot vote, since starting helps only the former. */
+        private Rejection noMajority() {
+            SortedSet<NodeId> voters = votersOf(needed());
+            SortedMap<String, List<NodeId>> byCause = new TreeMap<>(Map.of("silent", new ArrayList<>()));
+            for (NodeId voter : voters) {
+                if (!answeredLast.contains(voter)) {
+                    PeerReply.Refusal refusal = unable.get(voter);
+                    String cause =
+                            refusal == null ? "silent" : refusal == PeerReply.Refusal.NOT_READY ? "abstaining" : "full";
+                    byCause.computeIfAbsent(cause, first -> new ArrayList<>()).add(voter);
+                }
+            }
             Rejection late = Rejection.of(Rejection.Reason.NO_VOTER_MAJORITY)
-                    .with("voters", votersOf(rings))
-                    .with("answered", answeredLast)
-                    .with("silent", silent);
-            end(inDoubt.isEmpty() ? new ChangeOutcome.Rejected(late) : new ChangeOutcome.Unknown(late));
+                    .with("voters", voters)
+                    .with("answered", answeredLast);
+            for (Map.Entry<String, List<NodeId>> cause : byCause.entrySet()) {
+                late = late.with(cause.getKey(), cause.getValue());
+            }
+            return late;
+        }
+
+        private void fail(Rejection why) {
+            end(inDoubt.isEmpty() ? new ChangeOutcome.Rejected(why) : new ChangeOutcome.Unknown(why));
         }
 
         private void end(ChangeOutcome outcome) {

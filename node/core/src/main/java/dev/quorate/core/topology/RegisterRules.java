@@ -1,5 +1,9 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.runtime.RandomSource;
+import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.ring.ChangeFeed;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.node.GrowthRules;
 
 /**
@@ -98,6 +102,24 @@ public class RegisterRules {
      */
     public boolean waitsForMovedVoters() {
         return false;
+    }
+
+    /**
+     * A new counter bucket draws its share group. The cluster's number would not do: a cluster that is founded again has the same, and its shares
+     * would fall below the cut of a sum that a linked cluster has kept (rules.md N7).
+     */
+    public Bucket asCreated(Bucket asked, RandomSource random) {
+        return asked.withNewShareGroup(random::nextInt);
+    }
+
+    /** The feed of a bucket that has lost keys, in the ring that follows {@code ring}. No log names those keys, so all cursors must expire (changes.md X12). */
+    public ChangeFeed afterLoss(ChangeFeed feed, RingVersion ring) {
+        return feed.restartedAfter(ring);
+    }
+
+    /** Whether the loss of one disk takes keys of the bucket with it (changes.md X12). */
+    public boolean losesKeysWithOneDisk(Bucket bucket) {
+        return bucket.n() == 1;
     }
 
     public GrowthRules growth() {

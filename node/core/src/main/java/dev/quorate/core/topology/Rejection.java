@@ -25,6 +25,10 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
          * helps.
          */
         VOTERS_FORGOT,
+        /** The voters have a ring that this node refuses, so it can make no change; "because" has the cause. Other nodes can. */
+        RING_REFUSED,
+        /** The voters have accepted a ring, and this node has not stored it in time. */
+        RING_NOT_STORED,
         /** The cluster never had a node with this id. */
         NODE_UNKNOWN,
         /** The node left, or was removed. Its id is never used again. */

@@ -241,8 +241,9 @@ final class RingHousekeeper {
         });
     }
 
+    /** OVERLOADED sends the reporting node on to the next voter, which also helps if only this one refuses the ring. */
     private static MoveReport.ReportOutcome verdict(Rejection rejection) {
-        return rejection.reason() == Rejection.Reason.OVERLOADED
+        return rejection.reason() == Rejection.Reason.OVERLOADED || rejection.reason() == Rejection.Reason.RING_REFUSED
                 ? MoveReport.ReportOutcome.OVERLOADED
                 : MoveReport.ReportOutcome.NO_VOTER_MAJORITY;
     }

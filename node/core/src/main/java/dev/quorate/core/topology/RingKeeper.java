@@ -149,6 +149,10 @@ final class RingKeeper {
         return disk != Disk.EMPTY;
     }
 
+    boolean isOldCopy() {
+        return disk == Disk.OLD_COPY;
+    }
+
     void onOldCopy(Consumer<RingVersion> listener) {
         oldCopyListeners.add(listener);
     }

@@ -48,17 +48,18 @@ public final class Topology {
     private final List<Bucket> configured;
     private final BucketChanges bucketChanges;
     private final FeedRestarts feedRestarts;
+    private final RegisterRules rules;
     private boolean loaded;
 
     /** @param buckets of the configuration; they count until the ring has taken them over */
     public Topology(NodeContext context, List<Bucket> buckets, RegisterRules rules) {
         this.context = context;
-
+        this.rules = rules;
         this.keeper = new RingKeeper(context, rules);
         this.acceptor = new Acceptor(rules, context.ring(), context.storage(), context.loop(), context.metrics());
         this.proposer = new Proposer(context, rules, keeper, acceptor);
-        this.feedRestarts = new FeedRestarts(context, keeper, proposer);
-        this.planner = new Planner(buckets);
+        this.feedRestarts = new FeedRestarts(context, rules, keeper, proposer);
+        this.planner = new Planner(buckets, rules);
         this.configured = List.copyOf(buckets);
         this.bucketChanges = new BucketChanges(configured, () ->
                 (int) Math.max(1, context.clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS));
@@ -168,6 +169,23 @@ public final class Topology {
     /** Whether this node may have lost its disk, and has not yet recalled what it promised and accepted. */
     public boolean isForgetful() {
         return acceptor.isForgetful();
+    }
+
+    /** Whether this node is a voter that cannot vote yet. Until it can, the voters have one failure less to spare. */
+    public boolean abstains() {
+        return isForgetful() && Proposer.votersOf(List.of(state())).contains(context.self());
+    }
+
+    /** The other voters that this node does not reach. */
+    public List<NodeId> unreachableVoters() {
+        return Proposer.votersOf(List.of(state())).stream()
+                .filter(voter -> !proposer.reaches(voter))
+                .toList();
+    }
+
+    /** Why every change fails on this node, whatever the voters answer; null if it does not. */
+    public @Nullable Rejection obstacleToChanges() {
+        return proposer.obstacle();
     }
 
     /**
@@ -339,14 +357,14 @@ public final class Topology {
     /** @param keepsId false takes the next free id instead of the bucket's */
     public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(
-                bucketChanges.create(bucket.withNewShareGroup(context.random()::nextInt), keepsId), timeout, done);
+                bucketChanges.create(rules.asCreated(bucket, context.random()), keepsId), timeout, done);
     }
 
     /** @param freeId chooses an id that the catalog has never used, which replaces the bucket's */
     public void createBucket(
             Bucket bucket, ToIntFunction<BucketCatalog> freeId, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(
-                bucketChanges.create(bucket.withNewShareGroup(context.random()::nextInt), false, freeId),
+                bucketChanges.create(rules.asCreated(bucket, context.random()), false, freeId),
                 timeout,
                 done);
     }

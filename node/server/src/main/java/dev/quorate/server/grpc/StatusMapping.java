@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * read the code, {@code ErrorInfo.reason} and its metadata; people read the message.
  */
 public final class StatusMapping {
+    private static final String ADVICE_ON_DISK = " Check whether its disk is full or slow: 'kvctl cluster status'.";
 
     /** Which operations may have been applied when one message of a stream is refused and the stream ends. */
     private static final String REST_OF_STREAM =
@@ -204,8 +205,9 @@ public final class StatusMapping {
                 unavailable(
                         1000,
                         "No majority of the voters answers" + why
-                                + ". Nothing was changed; reads and writes still work. Start the missing voters, then try"
-                                + " again.");
+                                + ". Nothing was changed; reads and writes still work." + adviceOnVoters(d));
+            case RING_REFUSED -> refused(ringRefused(d) + " Nothing was changed." + adviceOnRefusedRing(d));
+            case RING_NOT_STORED -> unavailable(1000, ringNotStored(d) + " Nothing was changed." + ADVICE_ON_DISK);
             case OVERLOADED ->
                 new Form(
                         Code.RESOURCE_EXHAUSTED,
@@ -291,14 +293,36 @@ public final class StatusMapping {
         return status(form, reasonOf(rejection.reason()), metadata);
     }
 
+    private static String adviceOnVoters(Details d) {
+        String unable = d.in(
+                        " These voters run, but have yet to load or recover their votes, see 'kvctl cluster status': ",
+                        "abstaining",
+                        ".")
+                + d.in(" These voters cannot store a vote, because their disks are full or overloaded: ", "full", ".");
+        return unable + (d.or("silent", "unknown").isEmpty() ? " Try again later." : " Start the missing voters, then try again.");
+    }
+
+    private static String ringRefused(Details d) {
+        return d.or("node", "This node") + " refuses the ring of the voters" + d.in(", because ", "because", "") + ".";
+    }
+
+    private static String adviceOnRefusedRing(Details d) {
+        return " Send the change to another node, and start " + d.or("node", "this one") + " with an empty storage.dir.";
+    }
+
+    private static String ringNotStored(Details d) {
+        return "The voters answer, but " + d.or("node", "this node") + " has not stored their ring in time.";
+    }
+
     private static String reasonOf(Rejection.Reason reason) {
         return switch (reason) {
-            case NO_VOTER_MAJORITY -> "VOTERS_UNAVAILABLE";
+            case NO_VOTER_MAJORITY, RING_NOT_STORED -> "VOTERS_UNAVAILABLE";
             case OVERLOADED -> "OVERLOADED";
             case NODE_UNKNOWN -> "NODE_NOT_FOUND";
             case NODE_GONE -> "NODE_REMOVED";
             case PLAN_STALE -> "PLAN_STALE";
             case VOTERS_FORGOT,
+                    RING_REFUSED,
                     CHANGE_NOT_APPLICABLE,
                     NOTHING_STAGED,
                     PLAN_IMPOSSIBLE,
@@ -338,11 +362,15 @@ public final class StatusMapping {
 
     /** It is unknown whether the ring was changed. */
     public static Status of(ChangeOutcome.Unknown unknown) {
-        String why = new Details(unknown.because().details()).inParentheses();
+        Details d = new Details(unknown.because().details());
+        String doubt = " The change may have been made, or may still be made: look at the ring before you try again.";
         Form form = unavailable(
                 1000,
-                "Too few voters answered in time" + why
-                        + ". The change may have been made, or may still be made: look at the ring before you try again.");
+                switch (unknown.because().reason()) {
+                    case RING_REFUSED -> ringRefused(d) + doubt + adviceOnRefusedRing(d);
+                    case RING_NOT_STORED -> ringNotStored(d) + doubt + ADVICE_ON_DISK;
+                    default -> "Too few voters answered in time" + d.inParentheses() + "." + doubt;
+                });
         SortedMap<String, String> metadata = new TreeMap<>(unknown.because().details());
         metadata.put("outcome", "unknown");
         return status(form, "VOTERS_UNAVAILABLE", metadata);

@@ -129,6 +129,26 @@ class StatusMappingTest {
     }
 
     @Test
+    void votersThatAnswerAreNotBlamedAsMissing() {
+        Rejection refused = Rejection.of(Rejection.Reason.RING_REFUSED)
+                .with("node", "n3")
+                .with("because", "its data directory is an old copy");
+        Rejection unable = Rejection.of(Rejection.Reason.NO_VOTER_MAJORITY)
+                .with("silent", "")
+                .with("abstaining", "n1")
+                .with("full", "n2");
+
+        assertThat(List.of(StatusMapping.of(refused), StatusMapping.of(new ChangeOutcome.Unknown(refused))))
+                .allSatisfy(status -> assertThat(status.getMessage())
+                        .startsWith("n3 refuses the ring of the voters, because its data directory is an old copy.")
+                        .endsWith("start n3 with an empty storage.dir."));
+        assertThat(StatusMapping.of(unable).getMessage())
+                .contains("recover their votes", "disks are full")
+                .doesNotContain("Start the missing voters");
+        assertThat(StatusMapping.of(unable.with("silent", "n3")).getMessage()).contains("Start the missing voters");
+    }
+
+    @Test
     void anUnknownOutcomeIsReportedAsUnknown() throws Exception {
         Status status = StatusMapping.of(new ChangeOutcome.Unknown(
                 Rejection.of(Rejection.Reason.NO_VOTER_MAJORITY).with("voters", "n1,n2,n3")));

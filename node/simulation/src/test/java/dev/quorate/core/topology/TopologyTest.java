@@ -392,9 +392,13 @@ class TopologyTest {
         world.node(2).crash();
         world.isolate(3);
         world.node(2).wipe();
-        assertThat(reason(world.await(done -> world.node(1).topology().split(Duration.ofSeconds(5), done))))
-                .isEqualTo(Reason.NO_VOTER_MAJORITY);
-        assertThat(world.node(2).topology().isForgetful()).isTrue();
+        ChangeOutcome outcome = world.await(done -> world.node(1).topology().split(Duration.ofSeconds(5), done));
+        assertThat(reason(outcome)).isEqualTo(Reason.NO_VOTER_MAJORITY);
+        assertThat(((ChangeOutcome.Rejected) outcome).rejection().details())
+                .containsEntry("abstaining", "n2")
+                .containsEntry("silent", "n3");
+        assertThat(world.node(2).topology().abstains()).isTrue();
+        assertThat(world.node(2).topology().unreachableVoters()).containsExactly(new NodeId(3));
 
         world.heal();
         world.pass(Duration.ofSeconds(5));
