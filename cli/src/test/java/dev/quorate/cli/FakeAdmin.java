@@ -93,6 +93,8 @@ final class FakeAdmin implements AutoCloseable {
 
     final AtomicInteger compactions = new AtomicInteger();
 
+    volatile CompactNodeResponse compactionBegun = CompactNodeResponse.getDefaultInstance();
+
     FakeAdmin() {
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -182,6 +184,11 @@ final class FakeAdmin implements AutoCloseable {
 
         private String planId() {
             return staged.isEmpty() ? "" : "plan" + ringVersion;
+        }
+
+        private Member.Builder member(String id) {
+            Member.Builder member = Member.newBuilder().setId(id);
+            return staged.containsKey(id) ? member.setStaged(staged.get(id)) : member;
         }
 
         private Move move(int slot) {
@@ -416,8 +423,7 @@ final class FakeAdmin implements AutoCloseable {
                             .setMoves(left)
                             .setPaused(paused)
                             .addVoters("n1")
-                            .addMembers(Member.newBuilder()
-                                    .setId("n1")
+                            .addMembers(member("n1")
                                     .setStatus(MemberStatus.MEMBER_STATUS_NORMAL)
                                     .setSlotsLeaving(left)
                                     .setClientAddress("h1:7400")
@@ -436,8 +442,7 @@ final class FakeAdmin implements AutoCloseable {
                                     .setHeartbeatAge(
                                             Duration.newBuilder().setSeconds(12).setNanos(340_000_000))
                                     .addAccusers("n2"))
-                            .addMembers(Member.newBuilder()
-                                    .setId("n2")
+                            .addMembers(member("n2")
                                     .setClientAddress("h2:7400")
                                     .setPeerAddress("h2:7401")
                                     .setAdminAddress(endpoint())
@@ -477,7 +482,7 @@ final class FakeAdmin implements AutoCloseable {
         @Override
         public void compactNode(CompactNodeRequest request, StreamObserver<CompactNodeResponse> answer) {
             compactions.incrementAndGet();
-            reply(answer, CompactNodeResponse.getDefaultInstance());
+            reply(answer, compactionBegun);
         }
 
         @Override

@@ -2,6 +2,8 @@ package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.proto.admin.v1.WaitCause;
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.NodeClock;
@@ -90,6 +92,40 @@ class NodeCommandsTest {
                 n2    20 MiB  100 MiB      46 MiB  complete
                 """, "n2 compacts its data: 25 % of 40 MiB\n"));
         assertThat(node.compactions).hasValue(1);
+    }
+
+    @Test
+    void compactSaysWhatWaitsAndUntilWhen() {
+        CompactNodeResponse.Builder begun = CompactNodeResponse.newBuilder();
+        begun.addWaitingBuilder()
+                .setCause(WaitCause.WAIT_CAUSE_CHANGE_FEED)
+                .setRecords(900)
+                .setBytes(12 << 20)
+                .setEstimated(true)
+                .getLongestWaitBuilder()
+                .setSeconds(5 * 3600 + 50 * 60);
+        begun.addWaitingBuilder()
+                .setCause(WaitCause.WAIT_CAUSE_COLLECTION)
+                .setRecords(1)
+                .setBytes(1 << 20)
+                .setHeldUpBy("n1 is unreachable");
+        node.compactionBegun = begun.build();
+
+        answers(using(100), using(100), using(100), using(100));
+        Run run = kvctl("node compact n2");
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.out()).contains("merged, 13 MiB not freed yet").doesNotContain("complete");
+        assertThat(run.err())
+                .containsPattern("n2 keeps about 12 MiB in 900 records .* change feed.* by [-0-9]+ [0-9:]+ UTC, in 5h")
+                .containsPattern("n2 keeps 1.0 MiB in 1 record .* cannot go on while n1 is unreachable");
+        assertThat(kvctl("node compact n2 -o json").out())
+                .contains("\"cause\":\"CHANGE_FEED\"", "\"until\":", "\"heldUpBy\":\"n1 is unreachable\"");
+    }
+
+    @Test
+    void clusterStatusNamesAVoterThatDoesNotVote() {
+        answers(using(100).setState("RECOVERING").setVotingProblem("does not vote. Next: start n1"));
+        assertThat(kvctl("cluster status").out()).contains("voting, see below", "n2 does not vote. Next: start n1.");
     }
 
     @Test

@@ -48,7 +48,7 @@ final class ReturnedSpaceIT {
             Bucket<String> kept = client.bucket("default", Codec.utf8());
             fill(kept, WriteOptions.DEFAULT);
             fill(client.bucket("old", Codec.utf8()), WriteOptions.DEFAULT);
-            long full = compacted(cluster);
+            long full = compacted(cluster, "complete");
             File spare = node.folder().resolve("data/spare").toFile();
             long fullSpare = spare.length();
             long valueBytes = 2L
@@ -89,7 +89,8 @@ final class ReturnedSpaceIT {
         try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(1, 62));
                 QuorateClient client = cluster.client()) {
             fill(client.bucket("default", Codec.utf8()), WriteOptions.DEFAULT.withExpireAfter(Duration.ofSeconds(1)));
-            long full = compacted(cluster);
+            // Values that have expired by now are reported as waiting.
+            long full = compacted(cluster, "(complete|not freed yet)");
             assertThat(full).isGreaterThan(1 << 20);
             awaitAtMost(cluster.node(1), 0.01 * full, Duration.ofMinutes(40));
         }
@@ -124,9 +125,9 @@ final class ReturnedSpaceIT {
         }
     }
 
-    private static long compacted(Cluster cluster) {
+    private static long compacted(Cluster cluster, String result) {
         Programs.Ended compacted = cluster.kvctl("node", "compact");
-        assertThat(compacted.out()).as("%s", compacted).containsPattern("n1 .* complete");
+        assertThat(compacted.out()).as("%s", compacted).containsPattern("n1 .* " + result);
         return (long) cluster.node(1).metric("storage_run_file_bytes");
     }
 

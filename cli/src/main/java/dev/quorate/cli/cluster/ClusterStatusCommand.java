@@ -77,6 +77,11 @@ public final class ClusterStatusCommand extends KvctlCommand {
             return status == null ? "" : status.getStorageProblem();
         }
 
+        /** With the next step; empty unless it cannot take part in changes of the cluster. */
+        String votingProblem() {
+            return status == null ? "" : status.getVotingProblem();
+        }
+
         List<String> storageNotes() {
             return status == null ? List.of() : new StorageReport(status).notes(member.getId());
         }
@@ -198,6 +203,10 @@ public final class ClusterStatusCommand extends KvctlCommand {
                     printLine(entry.member().getId() + " " + ClusterChanges.words(recovery)
                             + ". Stop no other node before it is READY.");
                 }
+                if (!entry.votingProblem().isEmpty()) {
+                    printLine("");
+                    printLine(entry.member().getId() + " " + entry.votingProblem() + ".");
+                }
             }
             printViews(members);
             say("cluster " + cluster.getClusterId() + ", epoch " + cluster.getEpoch() + ", N=" + cluster.getReplicas()
@@ -255,6 +264,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
         }
         if (entry.recovery() != null) {
             return "recovering, see below";
+        }
+        if (!entry.votingProblem().isEmpty()) {
+            return "voting, see below";
         }
         if (entry.status() != null && fitness.limps(entry.member().getId())) {
             return "limps, see below";
@@ -392,6 +404,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             fitness.addTo(json, member.getId());
             if (status.hasClock()) {
                 ClockReport.addTo(json, status.getClock());
+            }
+            if (!entry.votingProblem().isEmpty()) {
+                json.addProperty("votingProblem", entry.votingProblem());
             }
             if (status.hasRecovery()) {
                 json.addProperty("recoveringSlots", status.getRecovery().getRecoveringSlots());

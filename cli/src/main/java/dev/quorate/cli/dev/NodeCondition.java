@@ -90,8 +90,11 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
 
     /** What a recovering node still has to do, how long it takes, and for which nodes it waits. */
     static String progress(GetNodeStatusResponse status) {
-        return status.hasRecovery()
-                ? ClusterChanges.words(status.getRecovery())
-                : "does not answer reads of some slots yet; see 'kvctl repair status'";
+        if (status.hasRecovery()) {
+            return ClusterChanges.words(status.getRecovery());
+        }
+        return status.getVotingProblem().isEmpty()
+                ? "does not answer reads of some slots yet; see 'kvctl repair status'"
+                : status.getVotingProblem();
     }
 }

@@ -1,5 +1,9 @@
 package dev.quorate.cli.node;
 
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.time.Instant;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.StorageReport;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Nodes also do this by themselves, and serve meanwhile. The command takes one node at a time, and shows its progress."
-                    + " After Ctrl-C, that node continues. Expired values take space until they are collected.",
+                    + " After Ctrl-C, that node continues. Expired and deleted values take space until the node has removed them: the command says how much waits, and until when.",
             "Needs level 7. Exits with 5 if a node restarts, with 8 if work is left after --for, and with 9 if only some nodes failed.",
             "",
             "Example:",
@@ -56,21 +60,25 @@ public final class NodeCompactCommand extends KvctlCommand {
         Table table = new Table("NODE", "DATA", "DISK BEFORE", "DISK", "RESULT");
         JsonArray all = new JsonArray();
         List<CommandFailure> failures = new ArrayList<>();
+        Map<String, WaitingReport> waitingByNode = new LinkedHashMap<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
             for (Member member : nodes.members(admin)) {
                 JsonObject json = new JsonObject();
                 json.addProperty("node", member.getId());
                 try {
-                    StorageReport before = start(admin, member);
+                    StorageReport before = compactableStatus(admin, member);
+                    WaitingReport waiting = start(admin, member);
                     StorageReport after = noWait
                             ? status(admin, member)
                             : awaitEnd(admin, member, before.status().getBoot());
                     table.row(
-                            member.getId(), after.data(), before.disk(), after.disk(), noWait ? "started" : "complete");
+                            member.getId(), after.data(), before.disk(), after.disk(), noWait ? "started" : waiting.result());
                     json.addProperty(
                             "diskInUseBytesBefore",
                             before.status().getDiskUsage().getInUseBytes());
                     after.addTo(json);
+                    waiting.addTo(json);
+                    waitingByNode.put(member.getId(), waiting);
                 } catch (CommandFailure failure) {
                     failures.add(failure);
                     table.row(member.getId(), "-", "-", "-", failure.text());
@@ -86,21 +94,34 @@ public final class NodeCompactCommand extends KvctlCommand {
             printJson(all);
         } else {
             print(table);
+            sayWhatWaits(waitingByNode);
         }
         return failures.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    /** Returns the status from before. */
-    private static StorageReport start(AdminConnection admin, Member member) {
+    private void sayWhatWaits(Map<String, WaitingReport> waitingByNode) {
+        List<String> lines = new ArrayList<>();
+        waitingByNode.forEach((node, waiting) -> lines.addAll(waiting.lines(node, Instant.now())));
+        lines.forEach(this::say);
+        if (!lines.isEmpty()) {
+            say("next: once these records are removed, compact again, or leave their space to the nodes' own merges");
+        }
+    }
+
+    private static StorageReport compactableStatus(AdminConnection admin, Member member) {
         StorageReport before = status(admin, member);
         if (!before.status().hasDiskUsage()) {
             throw CommandFailure.precondition(
                     member.getId() + " runs a release that cannot compact its data",
                     "install this release on all nodes, and run: kvctl cluster upgrade");
         }
-        var unused = admin.callAt(
-                member.getAdminAddress(), stubs -> stubs.node().compactNode(CompactNodeRequest.getDefaultInstance()));
         return before;
+    }
+
+    private static WaitingReport start(AdminConnection admin, Member member) {
+        CompactNodeResponse begun = admin.callAt(
+                member.getAdminAddress(), stubs -> stubs.node().compactNode(CompactNodeRequest.getDefaultInstance()));
+        return new WaitingReport(begun.getWaitingList(), Instant.now());
     }
 
     private StorageReport awaitEnd(AdminConnection admin, Member member, long boot) throws InterruptedException {

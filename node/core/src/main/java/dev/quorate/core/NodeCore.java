@@ -116,6 +116,11 @@ public final class NodeCore {
         return whole().state();
     }
 
+    /** Whether the node serves, and is a voter that cannot vote yet. It must not count as ready, or the next voter would be stopped. */
+    public boolean recoversVotes() {
+        return state() == NodeState.READY && whole().topology().abstains();
+    }
+
     public WholeNode whole() {
         return parts.whole();
     }

@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.lifecycle.WaitingSurvey;
+import dev.quorate.core.lifecycle.WaitingRecords;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.ChangeCoordinator;
 import dev.quorate.core.coordination.Coordinator;
@@ -271,6 +273,11 @@ public final class Shard {
         return transfers;
     }
 
+    /** The records that no client can read any more, and that still take space. */
+    public CompletionStage<List<WaitingRecords>> waitingRecords() {
+        return WaitingSurvey.of(replica, transfers.purgeDelay());
+    }
+
     public Collector collector() {
         return collector;
     }
@@ -336,8 +343,8 @@ public final class Shard {
             return;
         }
         if (linkReceiver.onPeerRequest(request, timeout, answer)
-                || antiEntropy.onPeerRequest(from, request, answer)
-                || transfers.onPeerRequest(from, request, answer)) {
+                || transfers.onPeerRequest(from, request, answer)
+                || antiEntropy.onPeerRequest(from, request, answer)) {
             return;
         }
         if (request instanceof PeerRequest.AskHintCredits asked) {

@@ -61,6 +61,14 @@ public record LifecycleConfig(
                 ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most);
     }
 
+    /**
+     * From the end of a record to its removal, if nothing holds that up: 25 minutes by default. A record that has ripened may have to wait for the
+     * run under way and then for its own, and each waits for the floor.
+     */
+    public Duration longestCollection() {
+        return ripening.plus(interval).plus(floorDelay.multipliedBy(7));
+    }
+
     /** Between two looks at the floor, by those who wait for it and by the voter that raises it. */
     public Duration floorTick() {
         return floorDelay.dividedBy(8);

@@ -282,12 +282,17 @@ public final class Lifetimes {
         if (end == Sibling.NO_EXPIRY || !node.ring().state().allows(Feature.COLLECTING)) {
             return DueTable.NEVER;
         }
+        long due = keptUntilSeconds(record);
+        // An unconfirmed clock could put the reminder off for years.
+        return (int) Math.min(Math.max(due, node.time().isAgreed() ? nowSeconds() : 1), DueTable.NEVER - 1);
+    }
+
+    /** The end of a record, or the later second until which its bucket's longest life and change feed need it. */
+    public long keptUntilSeconds(StoredRecord record) {
         Bucket bucket = keyspace.bucketOf(record.key());
         long pastEnds =
                 bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : rules.pastEndsSeconds(bucket, record.object());
         long kept = bucket == null ? 0 : endedKeptSeconds(bucket.feed());
-        long due = Math.max(end, Math.max(pastEnds, lastEventSeconds(record)) + kept);
-        // An unconfirmed clock could put the reminder off for years.
-        return (int) Math.min(Math.max(due, node.time().isAgreed() ? nowSeconds() : 1), DueTable.NEVER - 1);
+        return Math.max(endSeconds(record.object()), Math.max(pastEnds, lastEventSeconds(record)) + kept);
     }
 }

@@ -221,6 +221,11 @@ public final class Transfers implements ChangeForwarder {
         return false;
     }
 
+    /** How long this node keeps its copy of a slot that has moved away. */
+    public Duration purgeDelay() {
+        return config.purgeDelay();
+    }
+
     /** Whether this node has nothing to send, to receive or to clear. */
     public boolean isIdle() {
         return sources.isEmpty() && leftovers.isEmpty() && purges.isEmpty() && cancelledCopies.isIdle();

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * The node's state in gRPC's health service, the same on all its ports. Load balancers ask for the usual names, which say whether the node serves.
- * {@link #READY} also requires that the node answers reads of all its slots. A rolling restart waits for that before it stops the next node, since too few
- * replicas may be left otherwise. A node that is not ready still takes writes and coordinates reads, so load balancers must not ask for {@link #READY}.
+ * {@link #READY} also requires that the node answers reads of all its slots, and votes if it is a voter. A rolling restart waits for that before it stops the next node,
+ * since too few replicas or voters may be left otherwise. A node that is not ready still takes writes and coordinates reads, so load balancers must not ask for {@link #READY}.
  */
 final class NodeHealth {
     static final String READY = Listening.READY;
@@ -57,7 +57,7 @@ final class NodeHealth {
 
     /** The state of {@link #READY}, for probes on the monitoring port. */
     boolean isReady() {
-        return isServing() && answersAllReads;
+        return isServing() && answersAllReads && !core.recoversVotes();
     }
 
     boolean isServing() {

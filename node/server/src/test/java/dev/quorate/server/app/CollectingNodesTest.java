@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.proto.admin.v1.WaitCause;
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
@@ -116,22 +118,29 @@ class CollectingNodesTest {
             put.getOptionsBuilder().getExpireAfterBuilder().setSeconds(1);
             nodes.kv(1).put(put.build());
         }
-        compact();
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(compact().getWaitingList())
+                .singleElement()
+                .satisfies(waiting -> {
+                    assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
+                    assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
+                    assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
+                }));
         File runs = folder.resolve("n1/data/lmdb/runs").toFile();
         assertThat(runs).isNotEmptyDirectory();
 
         cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
         await().atMost(PATIENCE).until(() -> metric(1, "tombstones_collected_total") >= KEYS);
-        compact();
+        assertThat(compact().getWaitingList()).isEmpty();
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(runs).isEmptyDirectory());
     }
 
-    private void compact() {
+    private CompactNodeResponse compact() {
         NodeServiceGrpc.NodeServiceBlockingStub node = NodeServiceGrpc.newBlockingStub(nodes.admin(1));
-        node.compactNode(CompactNodeRequest.getDefaultInstance());
+        CompactNodeResponse begun = node.compactNode(CompactNodeRequest.getDefaultInstance());
         await().atMost(PATIENCE)
                 .until(() -> !node.getNodeStatus(GetNodeStatusRequest.getDefaultInstance())
                         .hasCompaction());
+        return begun;
     }
 
     /** A backup copies one node after the other, and all its copies have to be accepted together. */

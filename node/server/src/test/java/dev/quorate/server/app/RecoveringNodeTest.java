@@ -3,6 +3,9 @@ package dev.quorate.server.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.proto.admin.v1.RecoverClusterRequest;
+import dev.quorate.proto.admin.v1.PauseTransfersRequest;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
@@ -54,6 +57,7 @@ class RecoveringNodeTest {
             assertThat(status.getState()).isEqualTo("RECOVERING");
             assertThat(status.getRecovery().getOwnedSlots()).isEqualTo(64);
             assertThat(status.getRecovery().getRecoveringSlots()).isEqualTo(64);
+            assertThat(status.getVotingProblem()).contains("does not vote", "n2");
             assertThat(health(nodes, 3, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(health(nodes, 3, KvServiceGrpc.SERVICE_NAME)).isEqualTo(ServingStatus.SERVING);
             assertThat(health(nodes, 3, NodeHealth.READY)).isEqualTo(ServingStatus.NOT_SERVING);
@@ -72,6 +76,33 @@ class RecoveringNodeTest {
                     .ignoreExceptions()
                     .until(() -> nodes.kv(1).get(get).getSiblingsCount() == 1);
             assertThat(nodes.fatal).isEmpty();
+        }
+    }
+
+    /** Two nodes have one voter. It gets its slots back from the other node, but not its votes. */
+    @Test
+    void aVoterThatCannotVoteIsNotReadyUntilTheAdviceIsFollowed(@TempDir Path folder) throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 2, "")) {
+            awaitReady(nodes, 1);
+            awaitReady(nodes, 2);
+            ClusterServiceGrpc.ClusterServiceBlockingStub second = ClusterServiceGrpc.newBlockingStub(nodes.admin(2));
+            second.pauseTransfers(PauseTransfersRequest.getDefaultInstance());
+            nodes.stop(1);
+            wipe(folder.resolve("n1/data"));
+            nodes.startNode(1);
+
+            await("n1 has its slots").atMost(SOON).until(() -> !status(nodes, 1).hasRecovery());
+            assertThat(status(nodes, 1).getState()).isEqualTo("RECOVERING");
+            assertThat(status(nodes, 1).getVotingProblem()).contains("kvctl cluster recover");
+            assertThat(health(nodes, 1, "")).isEqualTo(ServingStatus.SERVING);
+            assertThat(health(nodes, 1, NodeHealth.READY)).isEqualTo(ServingStatus.NOT_SERVING);
+
+            RecoverClusterRequest.Builder recover = RecoverClusterRequest.newBuilder().addLost("n1");
+            recover.setConfirmation(second.recoverCluster(recover.build()).getConfirmationNeeded());
+            second.recoverCluster(recover.build());
+
+            awaitReady(nodes, 1);
+            assertThat(status(nodes, 1).getVotingProblem()).isEmpty();
         }
     }
 

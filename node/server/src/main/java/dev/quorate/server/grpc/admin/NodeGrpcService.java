@@ -1,5 +1,10 @@
 package dev.quorate.server.grpc.admin;
 
+import java.util.List;
+import dev.quorate.core.lifecycle.WaitingRecords;
+import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.Shard;
+import dev.quorate.server.grpc.monitoring.VotingProblem;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.antientropy.RepairStatus;
@@ -91,7 +96,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
         boolean recovering = core.state() == NodeState.READY && repair.recoveringSlots() > 0;
         GetNodeStatusResponse.Builder response = GetNodeStatusResponse.newBuilder()
                 .setNode(node)
-                .setState(recovering ? "RECOVERING" : core.state().name())
+                .setState(recovering || core.recoversVotes() ? "RECOVERING" : core.state().name())
                 .setBoot(core.shard().boot())
                 .setUptime(ProtoValues.duration(upNanos))
                 .setVersion(version)
@@ -109,6 +114,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());
         addStorage(response, stored);
+        VotingProblem.of(core.whole().topology()).ifPresent(problem -> response.setVotingProblem(problem.withNextStep()));
         if (recovering) {
             response.setRecovery(recovery(repair));
         }
@@ -147,8 +153,18 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             Answers.fail(observer, StatusMapping.of(Rejection.levelTooLow("A compaction", Feature.RUNS, ring)));
             return;
         }
-        storage.compact();
-        Answers.send(observer, CompactNodeResponse.getDefaultInstance());
+        // Counted first: a record that is removed during the compaction may keep its space as well.
+        var unused = core.call(Shard::waitingRecords).whenComplete((waiting, thrown) -> {
+            storage.compact();
+            core.ask(
+                    shard -> shard.collector().status(),
+                    collections -> Answers.send(
+                            observer,
+                            WaitingDataCodec.response(
+                                    waiting == null ? List.of() : WaitingRecords.sum(waiting),
+                                    Collector.CollectionStatus.sum(collections),
+                                    ring.paused())));
+        });
     }
 
     @Override

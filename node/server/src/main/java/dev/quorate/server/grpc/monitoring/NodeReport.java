@@ -65,7 +65,7 @@ public final class NodeReport {
         LoadMeter.Rates rates = meter.rates();
         boolean recovering = core.state() == NodeState.READY && metrics.value("recovering_slots") > 0;
         NodeLoad.Builder load = NodeLoad.newBuilder()
-                .setState(recovering ? "RECOVERING" : core.state().name())
+                .setState(recovering || core.recoversVotes() ? "RECOVERING" : core.state().name())
                 .setGetsPerSecond(rates.gets())
                 .setWritesPerSecond(rates.writes())
                 .setErrorsPerSecond(rates.errors())
@@ -138,6 +138,11 @@ public final class NodeReport {
             load.addProblems(Overview.condition(
                     "The node has a problem with the time: " + load.getClock().getProblem() + ".",
                     load.getClock().getNext()));
+        }
+        if (core.state() == NodeState.READY) {
+            VotingProblem.of(core.whole().topology())
+                    .ifPresent(problem ->
+                            load.addProblems(Overview.condition("The node " + problem.text() + ".", problem.next())));
         }
         if (metrics.value("storage_warnings") > 0) {
             load.addProblems(Overview.condition(

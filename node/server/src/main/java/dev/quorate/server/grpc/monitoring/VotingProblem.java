@@ -1,0 +1,37 @@
+package dev.quorate.server.grpc.monitoring;
+
+import dev.quorate.core.topology.Rejection;
+import dev.quorate.core.topology.Topology;
+import dev.quorate.server.grpc.ProtoValues;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Why a node takes no part in changes of the ring, in the words of the status and the page.
+ *
+ * @param text continues a sentence whose subject is the node
+ */
+public record VotingProblem(String text, String next) {
+    /** Call on the first loop. */
+    public static Optional<VotingProblem> of(Topology topology) {
+        Rejection obstacle = topology.obstacleToChanges();
+        if (obstacle != null) {
+            return Optional.of(new VotingProblem(
+                    "refuses the ring of the voters, because " + obstacle.details().get("because"),
+                    "start it with an empty storage.dir, and the other owners fill it"));
+        }
+        if (!topology.abstains()) {
+            return Optional.empty();
+        }
+        List<String> missing = ProtoValues.names(topology.unreachableVoters());
+        return Optional.of(new VotingProblem(
+                "does not vote on changes of the cluster until it has recovered its votes from the other voters",
+                missing.isEmpty()
+                        ? "wait a few seconds. If this stays, a majority of the voters has lost its disks: name those in 'kvctl cluster recover'"
+                        : "start " + String.join(", ", missing) + ", which it cannot reach"));
+    }
+
+    public String withNextStep() {
+        return text + ". Next: " + next;
+    }
+}
