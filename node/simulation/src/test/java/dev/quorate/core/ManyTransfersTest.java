@@ -27,13 +27,14 @@ class ManyTransfersTest {
     private static final int KEYS = 200;
     private static final Duration ALL_SLOTS = Duration.ofMillis(50).multipliedBy(SLOTS);
     private static final NodeId FIRST = new NodeId(1);
+    private static final NodeId SECOND = new NodeId(2);
     private static final NodeId FOURTH = new NodeId(4);
 
     private final ManualCluster cluster = new ManualCluster(RingState.of(SlotTable.of(
             1,
             LOG2_SLOTS,
             CoreNode.members(4),
-            Collections.nCopies(SLOTS, List.of(FIRST, new NodeId(2), new NodeId(3))))));
+            Collections.nCopies(SLOTS, List.of(FIRST, SECOND, new NodeId(3))))));
 
     @BeforeEach
     void write() {
@@ -105,6 +106,33 @@ class ManyTransfersTest {
         assertThat(cluster.committedRing().moves())
                 .hasSize(2)
                 .allMatch(move -> move.from().equals(FIRST));
+    }
+
+    /** The receiver loses its connection to the first node for a moment, while that node's requests are on their way. */
+    @Test
+    void anOldOwnerThatWasTakenForLostWaitsForAPlaceAgain() {
+        cluster.hold(message -> message.isRequest() && message.request() instanceof PeerRequest.SyncRange);
+        cluster.commit(edit -> edit.plan(Move.MoveKind.MOVE, 0, 0, FIRST, FOURTH));
+        cluster.allAdoptTheRing();
+        cluster.pass(Duration.ofMillis(300));
+        assertThat(transfers(FIRST)).extracting(TransferStatus::state).containsExactly(State.SCAN);
+
+        cluster.separate((from, to) -> from == FOURTH.number() && to == FIRST.number());
+        cluster.commit(edit -> edit.plan(Move.MoveKind.MOVE, 1, 1, SECOND, FOURTH)
+                .plan(Move.MoveKind.MOVE, 2, 1, SECOND, FOURTH));
+        cluster.allAdoptTheRing();
+        cluster.pass(Duration.ofMillis(600));
+        assertThat(transfers(SECOND)).extracting(TransferStatus::state).containsExactly(State.SCAN, State.SCAN);
+
+        cluster.heal();
+        cluster.releaseAllBut(message -> message.from().equals(SECOND) && message.request() instanceof PeerRequest.SyncRange);
+        cluster.pass(Duration.ofMillis(300));
+        assertThat(records(FOURTH)).as("both places are taken").isZero();
+
+        cluster.releaseAll();
+        cluster.pass(Duration.ofSeconds(2));
+        assertThat(cluster.committedRing().moves()).isEmpty();
+        assertThat(cluster.node(FIRST).count("transfers_set_back_total")).isZero();
     }
 
     /** The first node takes both places at the receiver, and the second then has four slots to send. */

@@ -42,8 +42,12 @@ final class MoveTarget {
 
     private static final int MOST_WAITING = 64;
 
-    /** A request to begin that waits for room, or until its slot is cleared. */
-    private record Applicant(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer, long untilNanos) {}
+    /**
+     * A request that waits for a place, or until its slot is cleared.
+     *
+     * @param serving answers it, or lets it wait again
+     */
+    private record Applicant(int slot, Consumer<Applicant> serving, Consumer<PeerReply> answer, long untilNanos) {}
 
     /** Clears slots for this class. */
     interface Clearing {
@@ -61,6 +65,8 @@ final class MoveTarget {
     // Slots of which no copy is under way: the old owner has sent everything, has given up, was refused, or is
     // unreachable. They do not count towards the limit.
     private final BitSet resting = new BitSet();
+    // Resting slots whose old owner does not know that they have lost their place, and may go on copying.
+    private final BitSet displaced = new BitSet();
     // In the order of arrival, so that old owners take turns: with refusals, the one that frees a place would always
     // get it again.
     private final List<Applicant> waiting = new ArrayList<>();
@@ -113,13 +119,18 @@ final class MoveTarget {
         }
     }
 
-    /** The slots have been split that many times since: the parts of a received slot count as received. */
+    /** The slots have been split that many times since: the parts of a received slot count as received. As at a start, no slot has a place. */
     void cut(int times) {
         clearingFor.clear();
         resting.clear();
-        if (times == 0 || markers.isEmpty()) {
-            return;
+        displaced.clear();
+        if (times != 0 && !markers.isEmpty()) {
+            splitMarkers(times);
         }
+        markers.keySet().forEach(this::displace);
+    }
+
+    private void splitMarkers(int times) {
         SortedMap<Integer, MoveAttempt> whole = new TreeMap<>(markers);
         markers.clear();
         WriteBatch batch = new WriteBatch();
@@ -152,17 +163,53 @@ final class MoveTarget {
         if (request.held() && local.ownership().isInRange(request.slot())) {
             withdraw(request.slot());
         }
-        serve(new Applicant(from, request, answer, node.clock().nanos() + longestWaitNanos));
+        apply(request.slot(), asking -> serve(asking, from, request), answer);
         if (request.held()) {
             look();
         }
     }
 
+    /** Whether the request comes from the old owner of a slot that this node receives. */
+    boolean isPartOfCopy(NodeId from, int slot) {
+        return markers.containsKey(slot) && isToReceive(slot) && oldOwnerOf(slot).equals(from);
+    }
+
+    /**
+     * The old owner begins the next page of a copy. It may not have noticed that this node took it for lost, or has restarted, so the page waits
+     * while the slot has no place.
+     */
+    void nextPage(int slot, Runnable proceed, Consumer<PeerReply> answer) {
+        apply(slot, asking -> servePage(asking, proceed), answer);
+    }
+
+    private void servePage(Applicant asking, Runnable proceed) {
+        int slot = asking.slot;
+        if (displaced.get(slot)) {
+            if (!permits.take()) {
+                waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
+                return;
+            }
+            heard(slot, false);
+        }
+        heardAtNanos.replace(slot, node.clock().nanos());
+        proceed.run();
+    }
+
+    private void apply(int slot, Consumer<Applicant> serving, Consumer<PeerReply> answer) {
+        serving.accept(new Applicant(slot, serving, answer, node.clock().nanos() + longestWaitNanos));
+    }
+
+    private void displace(int slot) {
+        resting.set(slot);
+        displaced.set(slot);
+    }
+
     /** The old owner does not copy the slot now, so it needs neither a place nor a turn. */
     private void withdraw(int slot) {
         resting.set(slot);
+        displaced.clear(slot);
         List<Applicant> outdated =
-                waiting.stream().filter(asking -> asking.request.slot() == slot).toList();
+                waiting.stream().filter(asking -> asking.slot == slot).toList();
         waiting.removeAll(outdated);
         outdated.forEach(asking -> refuse(asking.answer, PeerReply.Refusal.NOT_READY));
     }
@@ -170,7 +217,7 @@ final class MoveTarget {
     private void serveWaiting() {
         List<Applicant> all = new ArrayList<>(waiting);
         waiting.clear();
-        all.forEach(this::serve);
+        all.forEach(asking -> asking.serving.accept(asking));
     }
 
     /** The refusal must arrive before the old owner's call times out. It then tries another slot, perhaps for another receiver. */
@@ -179,14 +226,13 @@ final class MoveTarget {
             waiting.add(asking);
         } else {
             // A slot that is still being cleared gets its marker later, and must not keep a place with it.
-            resting.set(asking.request.slot());
+            resting.set(asking.slot);
             refused.increment();
             refuse(asking.answer, refusal);
         }
     }
 
-    private void serve(Applicant asking) {
-        PeerRequest.MoveBegin request = asking.request;
+    private void serve(Applicant asking, NodeId from, PeerRequest.MoveBegin request) {
         Consumer<PeerReply> answer = asking.answer;
         int slot = request.slot();
         MoveAttempt moveAttempt = request.moveAttempt();
@@ -200,7 +246,7 @@ final class MoveTarget {
                 answer.accept(PeerReply.MoveBegun.INSTANCE);
             } else {
                 local.moving().refusedUnknown();
-                local.whole().fetchRing(asking.from, () -> {});
+                local.whole().fetchRing(from, () -> {});
                 refuse(answer, PeerReply.Refusal.NO_MOVE);
             }
             return;
@@ -219,7 +265,7 @@ final class MoveTarget {
                 waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
                 return;
             }
-            heard(request);
+            heard(slot, request.held());
             // Data of earlier attempts is kept: the old owner finds out what is missing.
             if (marker.equals(moveAttempt)) {
                 answerWhenDurable(node.storage().barrier(), answer);
@@ -243,7 +289,7 @@ final class MoveTarget {
             waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
             return;
         }
-        heard(request);
+        heard(slot, request.held());
         clearingFor.put(slot, moveAttempt);
         if (!clearingAlready) {
             clearing.clear(slot, () -> cleared(slot));
@@ -257,9 +303,10 @@ final class MoveTarget {
         }
     }
 
-    private void heard(PeerRequest.MoveBegin request) {
-        heardAtNanos.put(request.slot(), node.clock().nanos());
-        resting.set(request.slot(), request.held());
+    private void heard(int slot, boolean rests) {
+        heardAtNanos.put(slot, node.clock().nanos());
+        resting.set(slot, rests);
+        displaced.clear(slot);
     }
 
     private void cleared(int slot) {
@@ -284,19 +331,19 @@ final class MoveTarget {
 
     /** Whether the old owner of a slot with a marker is copying it now, as far as this node knows. */
     private boolean isBeingCopied(int slot) {
-        Long heard = heardAtNanos.get(slot);
-        return !resting.get(slot)
-                && isToReceive(slot)
-                && heard != null
-                && node.clock().nanos() - heard < IDLE.toNanos();
+        return !resting.get(slot) && isToReceive(slot) && heardAtNanos.containsKey(slot);
+    }
+
+    private boolean isIdle(int slot) {
+        return node.clock().nanos() - Objects.requireNonNull(heardAtNanos.get(slot)) >= IDLE.toNanos();
     }
 
     /** Call several times a second. */
     void look() {
         for (int slot : markers.keySet()) {
             // An old owner that has crashed or is cut off cannot say that it has given up.
-            if (isBeingCopied(slot) && !node.peers().reachable(oldOwnerOf(slot))) {
-                resting.set(slot);
+            if (isBeingCopied(slot) && (isIdle(slot) || !node.peers().reachable(oldOwnerOf(slot)))) {
+                displace(slot);
             }
         }
         serveWaiting();
@@ -372,6 +419,7 @@ final class MoveTarget {
         for (int slot : over) {
             markers.remove(slot);
             heardAtNanos.remove(slot);
+            displaced.clear(slot);
             batch.andDelete(Table.META, KEYS.key(slot));
         }
         // If this is lost, the next start compares with the ring again.

@@ -218,6 +218,11 @@ public final class Transfers implements ChangeForwarder {
             target.begin(from, begin, answer);
             return true;
         }
+        if (request instanceof PeerRequest.SyncRange page && target.isPartOfCopy(from, ownership.slot(page.first()))) {
+            target.nextPage(
+                    ownership.slot(page.first()), () -> antiEntropy.onPeerRequest(from, page, answer), answer);
+            return true;
+        }
         return false;
     }
 

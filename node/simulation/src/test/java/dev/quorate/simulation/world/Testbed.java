@@ -145,8 +145,14 @@ public class Testbed<N extends TestNode> {
     }
 
     public final void releaseAll() {
+        releaseAllBut(message -> false);
+    }
+
+    /** Delivers the held messages, and from now on holds only those that match. */
+    public final void releaseAllBut(Predicate<SimMessage> which) {
         onTheWay.addAll(held);
-        dropHeld();
+        held.clear();
+        holding = which;
         deliver();
     }
 
