@@ -112,6 +112,19 @@ class BucketCommandsTest {
     }
 
     @Test
+    void setAsksInATerminalBeforeAFeedLosesChanges() {
+        assertThat(declining("bucket set carts --changes 3d").exitCode()).isZero();
+
+        assertThat(declining("bucket set carts --changes 1d").err()).contains("loses its older changes", "not confirmed");
+        assertThat(declining("bucket set carts --changes none").err()).contains("all its cursors expire", "not confirmed");
+        assertThat(node.received(UpdateBucketRequest.class)).hasSize(1);
+    }
+
+    private Run declining(String line) {
+        return Run.of(folder, environment(), "n\n", true, line.split(" "));
+    }
+
+    @Test
     void setWarnsWhenReadsNoLongerOverlapWithWrites() {
         assertThat(kvctl("bucket set carts --r 1 --w 3").err())
                 .contains("reads may miss older writes: R=1 plus the former W=2 is not above N=3")

@@ -56,6 +56,9 @@ class CertCommandsTest {
 
         cert("ca", "--add-to", "link.pem");
         Authority both = Authority.read(ca);
+        Run declined = Run.of(folder, Map.of(), "n\n", true, "cert", "ca", "--remove-old", "link.pem");
+        assertThat(declined.exitCode()).isEqualTo(6);
+        assertThat(Authority.read(ca).trusted()).hasSize(2);
         cert("ca", "--remove-old", "link.pem");
 
         assertThat(both.trusted()).containsExactly(both.issuer(), former.issuer());

@@ -67,6 +67,70 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aSecondChangeOfANodeNamesTheOneThatItReplaces() {
+        kvctl("cluster", "relabel", "n1", "--rack", "r7");
+        assertThat(kvctl("cluster", "relabel", "n1", "--rack", "r7").err()).doesNotContain("warning");
+        assertThat(kvctl("cluster", "weight", "n2", "2").err()).doesNotContain("warning");
+
+        Run run = kvctl("cluster", "weight", "n1", "2");
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.err()).contains("this replaces 'n1 gets rack r7'", "commit one before you stage the other");
+        assertThat(json(kvctl("cluster", "leave", "n1", "-o", "json")).get("dropped"))
+                .hasToString("[{\"node\":\"n1\",\"change\":\"weight\",\"weight\":2.0}]");
+    }
+
+    /** Each command follows a staged replacement, so that it acts on ring 2. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            cluster split               | 0 | The 4 slots of the ring become 8.
+            cluster commit              | 0 | n1 is replaced by all other nodes, and is refused if it comes back.
+            cluster commit plan2        | 0 | n1 is replaced by all other nodes, and is refused if it comes back.
+            cluster replace n1 --unsafe | 2 | may lose writes that n1 acknowledged
+            """)
+    void whatCannotBeUndoneAsksInATerminal(String command, int exitCodeOfScripts, String consequence) {
+        kvctl("cluster", "replace", "n1");
+        for (String typed : new String[] {"", "\n", "no\n"}) {
+            Run declined = typing(typed, command);
+            assertThat(declined.exitCode()).isEqualTo(6);
+            assertThat(declined.err()).contains(consequence, "[y/N]", "nothing was changed");
+        }
+        assertThat(json(kvctl("cluster", "plan", "-o", "json")).get("ringVersion").getAsLong())
+                .isEqualTo(2);
+        assertThat(typing("y\n", command).exitCode()).isZero();
+
+        stageReplacementAfresh();
+        Run told = typing("", command + " --yes");
+        assertThat(told.exitCode()).as(told.err()).isZero();
+
+        stageReplacementAfresh();
+        Run script = kvctl(command.split(" "));
+        assertThat(script.exitCode()).isEqualTo(exitCodeOfScripts);
+        assertThat(script.err()).doesNotContain("[y/N]");
+    }
+
+    @Test
+    void aCommitThatCanBeUndoneDoesNotAsk() {
+        kvctl("cluster", "weight", "n2", "2");
+        assertThat(typing("", "cluster commit").exitCode()).isZero();
+    }
+
+    @Test
+    void hintsArePurgedOnlyAfterAYes() {
+        assertThat(typing("n\n", "hints purge n1").exitCode()).isEqualTo(6);
+        assertThat(typing("yes\n", "hints purge n1").err()).contains("3 hints for n1 deleted");
+    }
+
+    private void stageReplacementAfresh() {
+        stop();
+        start();
+        kvctl("cluster", "replace", "n1");
+    }
+
+    private Run typing(String typed, String command) {
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint()), typed, true, command.split(" "));
+    }
+
+    @Test
     void joinWithoutANodeIsForAllThatWait() {
         assertThat(kvctl("cluster", "join", "-o", "json").out())
                 .isEqualTo("{\"ringVersion\":2,\"staged\":[{\"node\":\"n2\",\"change\":\"join\"}]}\n");

@@ -296,6 +296,11 @@ class DevCommandsTest {
         Path node = folder.resolve(".quorate/dev/n1");
         Files.createDirectories(node.resolve("data/lmdb"));
         Files.writeString(node.resolve("data/lmdb/data.mdb"), "everything");
+        for (String command : List.of("dev wipe 1", "dev down --wipe", "dev remove 1 --dead")) {
+            Run declined = Run.of(folder, Map.of("KVCTL_HOME", folder.toString()), "n\n", true, command.split(" "));
+            assertThat(declined.err()).contains("deleted", "not confirmed");
+            assertThat(node.resolve("data/lmdb/data.mdb")).exists();
+        }
         for (int i = 0; i < 2; i++) {
             Run run = kvctl("dev", "wipe", "1");
             assertThat(run.exitCode()).isZero();

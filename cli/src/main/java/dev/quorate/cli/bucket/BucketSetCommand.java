@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.cluster.StageReplicasCommand;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
@@ -45,6 +46,9 @@ final class BucketSetCommand extends StageReplicasCommand {
     @Mixin
     private BucketOptions settings;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() throws InterruptedException {
         BucketSettings changes = settings.settings();
@@ -66,6 +70,7 @@ final class BucketSetCommand extends StageReplicasCommand {
         try (AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireLifecycle(admin.topology(), "bucket set");
             before = BucketChanges.named(admin, name);
+            confirmShorterFeed(before.getSettings(), changes);
             after = BucketChanges.update(admin, name, changes);
             if (changes.hasChanges()) {
                 // The next command of a script may ask any node for a cursor.
@@ -83,6 +88,17 @@ final class BucketSetCommand extends StageReplicasCommand {
         }
         warn(after.getN(), before.getSettings(), after.getSettings());
         return ExitCode.OK;
+    }
+
+    private void confirmShorterFeed(BucketSettings before, BucketSettings changes) {
+        long seconds = changes.getChanges().getSeconds();
+        if (changes.hasChanges() && seconds < before.getChanges().getSeconds()) {
+            confirmation.ask(
+                    terminal(),
+                    seconds == 0
+                            ? "The change feed of bucket " + name + " is deleted, and all its cursors expire."
+                            : "The change feed of bucket " + name + " loses its older changes, and cursors that need them expire.");
+        }
     }
 
     private void warn(int n, BucketSettings before, BucketSettings after) {

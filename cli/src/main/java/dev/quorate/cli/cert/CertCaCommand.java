@@ -1,5 +1,7 @@
 package dev.quorate.cli.cert;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -43,6 +45,9 @@ final class CertCaCommand extends CertCommand {
     @Option(names = "--out", paramLabel = "FILE", description = NewFile.SECRET_HELP)
     private @Nullable Path out;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() {
         CommandFailure.require(
@@ -61,6 +66,11 @@ final class CertCaCommand extends CertCommand {
         } else if (removeOld != null) {
             Path file = terminal().workingDirectory().resolve(removeOld);
             Authority all = readWithKey(file);
+            if (all.trusted().size() > 1) {
+                confirmation.ask(
+                        terminal(),
+                        "The old authorities leave " + removeOld + ". Nodes with that file refuse the certificates that they issued.");
+            }
             replace(file, all.withoutOthers());
             all.trusted().stream()
                     .filter(certificate -> !certificate.equals(all.issuer()))

@@ -1,5 +1,8 @@
 package dev.quorate.cli.cluster;
 
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "",
             "With PLAN, exits with 6 and changes nothing if the ring or the staged changes have changed"
                     + " since that plan. With --wait, exits with 8 if moves are left after --for; they continue"
-                    + " without kvctl."
+                    + " without kvctl. In a terminal, it asks before it replaces a node or raises the replicas."
         })
 public final class ClusterCommitCommand extends KvctlCommand {
     @Parameters(
@@ -43,16 +46,27 @@ public final class ClusterCommitCommand extends KvctlCommand {
             description = "With --wait: the longest wait. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() throws InterruptedException {
         try (AdminConnection admin = AdminConnection.of(options())) {
             String chosen = planId;
             CommitPlanResponse committed;
             if (chosen == null) {
-                ClusterChanges.Committed current = ClusterChanges.commitCurrent(admin, current(admin));
+                GetPlanResponse plan = current(admin);
+                confirm(plan);
+                ClusterChanges.Committed current = ClusterChanges.commitCurrent(admin, plan);
                 chosen = current.plan().getPlanId();
                 committed = current.answer();
             } else {
+                if (confirmation.asks(terminal())) {
+                    GetPlanResponse plan = ClusterChanges.plan(admin, "");
+                    if (plan.getPlanId().equals(chosen)) {
+                        confirm(plan);
+                    }
+                }
                 committed = ClusterChanges.commit(admin, chosen);
             }
             say("committed in ring " + ClusterChanges.ring(committed.getRingVersion()) + ": " + committed.getMoves()
@@ -74,6 +88,13 @@ public final class ClusterCommitCommand extends KvctlCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    private void confirm(GetPlanResponse plan) {
+        List<String> lasting = ClusterChanges.lastingEffects(plan);
+        if (!lasting.isEmpty()) {
+            confirmation.ask(terminal(), String.join(" ", lasting));
+        }
     }
 
     private GetPlanResponse current(AdminConnection admin) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.cluster;
 
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -9,12 +10,11 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.SecureClusterRequest;
 import dev.quorate.proto.admin.v1.SecureClusterResponse;
-import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The last step in giving a running cluster TLS. It asks if that would cut clients off. */
+/** The last step in giving a running cluster TLS. A script needs {@code --yes} only if that would cut clients off. */
 @Command(
         name = "secure",
         description = "Require TLS on all ports from now on, and credentials for administration.",
@@ -29,11 +29,11 @@ import picocli.CommandLine.Option;
             "  kvctl cluster secure --ca ca.pem"
         })
 final class ClusterSecureCommand extends KvctlCommand {
-    @Option(names = "--yes", description = "Confirm that clients which still use plaintext are cut off.")
+    @Option(names = "--yes", description = "Do not ask first, and cut off the clients that still use plaintext.")
     private boolean yes;
 
     @Override
-    protected ExitCode run() throws IOException {
+    protected ExitCode run() {
         SecureClusterResponse secured;
         try (AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireSecurity(ClusterChanges.cluster(admin), "requiring TLS");
@@ -61,7 +61,7 @@ final class ClusterSecureCommand extends KvctlCommand {
     }
 
     /** The node that was asked knows only its own connections. */
-    private void confirm(AdminConnection admin) throws IOException {
+    private void confirm(AdminConnection admin) {
         SecurityReport report = new SecurityReport();
         List<AdminConnection.Silent> silent = report.askAll(admin);
         if (!silent.isEmpty()) {
@@ -74,15 +74,17 @@ final class ClusterSecureCommand extends KvctlCommand {
                     "nodes still connect in plaintext from " + report.plaintextPeers() + "; nothing was changed",
                     "give them TLS; a linked cluster also needs this one's authority: kvctl link add --link-ca");
         }
-        if (yes || report.plaintextClients().isEmpty()) {
+        if (yes) {
+            return;
+        }
+        if (report.plaintextClients().isEmpty()) {
+            Confirmation.askInTerminal(terminal(), "All ports of the cluster require TLS from now on.");
             return;
         }
         String problem = "clients still use plaintext, and would be cut off: " + report.plaintextClients();
-        if (!terminal().interactive()) {
-            throw CommandFailure.precondition(problem + "; nothing was changed", "give them ca.crt, or add --yes");
-        }
-        if (!terminal().ask(problem + ". Continue? [y/N]").matches("(?i)y|yes")) {
-            throw CommandFailure.precondition("not confirmed; nothing was changed", null);
-        }
+        Confirmation.require(
+                terminal(),
+                "Some " + problem + ".",
+                CommandFailure.precondition(problem + "; nothing was changed", "give them ca.crt, or add --yes"));
     }
 }

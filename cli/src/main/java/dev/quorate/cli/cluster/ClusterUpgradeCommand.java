@@ -1,5 +1,6 @@
 package dev.quorate.cli.cluster;
 
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -10,7 +11,6 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
-import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -38,7 +38,7 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
     private boolean yes;
 
     @Override
-    protected ExitCode run() throws IOException {
+    protected ExitCode run() {
         UpgradeClusterResponse upgrade;
         try (AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireKnown(ClusterChanges.cluster(admin));
@@ -64,7 +64,7 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
         return ExitCode.OK;
     }
 
-    private void confirm(UpgradeClusterResponse upgrade) throws IOException {
+    private void confirm(UpgradeClusterResponse upgrade) {
         say("all nodes support level " + upgrade.getLevel() + ". It enables: "
                 + String.join(", ", upgrade.getFeaturesList())
                 + ". Afterwards, earlier releases cannot run in this cluster.");
@@ -91,14 +91,9 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
                     + " tenth of the disk, or room for a second copy if the file system cannot punch holes. A node that lacks"
                     + " the room waits, and 'kvctl cluster status' shows the progress.");
         }
-        if (yes) {
-            return;
-        }
-        if (!terminal().interactive()) {
-            throw CommandFailure.usage("an upgrade cannot be undone; nothing was changed", "add --yes to confirm it");
-        }
-        if (!terminal().ask("Continue? [y/N]").matches("(?i)y|yes")) {
-            throw CommandFailure.precondition("not confirmed; nothing was changed", null);
+        if (!yes) {
+            Confirmation.require(terminal(), "The cluster gets level " + upgrade.getLevel() + ".",
+                CommandFailure.usage("an upgrade cannot be undone; nothing was changed", "add --yes to confirm it"));
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.cli.cluster;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.quorate.cli.connect.AdminConnection;
@@ -135,8 +137,15 @@ abstract class DirectChangeCommand extends KvctlCommand {
                 "For a cluster that has grown until its nodes own fewer than about 64 slots each. This cannot be undone."
             })
     static final class SplitSlots extends DirectChangeCommand {
+        @Mixin
+        private Confirmation confirmation;
+
         @Override
         protected ExitCode run() {
+            if (confirmation.asks(terminal())) {
+                int slots = AdminConnection.once(options(), ClusterChanges::cluster).getSlots();
+                confirmation.ask(terminal(), "The " + slots + " slots of the ring become " + 2 * slots + ".");
+            }
             SplitSlotsResponse split =
                     change(stubs -> stubs.cluster().splitSlots(SplitSlotsRequest.getDefaultInstance()));
             String message = split.getSlots() + " slots in ring " + ClusterChanges.ring(split.getRingVersion());

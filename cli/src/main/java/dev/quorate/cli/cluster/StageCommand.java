@@ -2,6 +2,8 @@ package dev.quorate.cli.cluster;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
+import java.util.ArrayList;
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -27,15 +29,31 @@ abstract class StageCommand extends KvctlCommand {
     @Override
     protected final ExitCode run() {
         StageChangeResponse staged = StageChangeResponse.getDefaultInstance();
+        List<StagedChange> dropped = new ArrayList<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
-            for (StagedChange change : changes(admin)) {
+            List<StagedChange> changes = changes(admin);
+            List<StagedChange> before = ClusterChanges.members(admin).stream()
+                    .filter(Member::hasStaged)
+                    .map(Member::getStaged)
+                    .toList();
+            for (StagedChange change : changes) {
                 staged = ClusterChanges.stage(admin, change);
+                for (StagedChange former : before) {
+                    if (former.getNode().equals(change.getNode()) && !staged.getStagedList().contains(former)) {
+                        dropped.add(former);
+                        warnOfDropped(former, change);
+                    }
+                }
+                before = staged.getStagedList();
             }
         }
         if (options().json()) {
             JsonObject json = new JsonObject();
             json.addProperty("ringVersion", staged.getRingVersion());
             json.add("staged", Json.array(staged.getStagedList(), ChangeJson::of));
+            if (!dropped.isEmpty()) {
+                json.add("dropped", Json.array(dropped, ChangeJson::of));
+            }
             printJson(json);
         } else {
             Table table = new Table("STAGED");
@@ -44,6 +62,15 @@ abstract class StageCommand extends KvctlCommand {
         }
         say("nothing moves yet; next: kvctl cluster plan, then kvctl cluster commit (or kvctl cluster clear)");
         return ExitCode.OK;
+    }
+
+    private void warnOfDropped(StagedChange former, StagedChange change) {
+        String advice = former.hasRelabel() && change.hasRelabel()
+                ? "; to change several labels, give them all in one relabel"
+                : former.getChangeCase() == change.getChangeCase()
+                        ? ""
+                        : "; to make both changes, commit one before you stage the other";
+        say("warning: a node has only one staged change, so this replaces '" + ClusterChanges.words(former) + "'" + advice);
     }
 
     /** Typed as {@code 4} or {@code n4}. */
@@ -140,7 +167,7 @@ abstract class StageCommand extends KvctlCommand {
         @Option(
                 names = "--unsafe",
                 description = "Replace it even if too few other owners are left to rule out the loss of acknowledged"
-                        + " writes. Needs --yes.")
+                        + " writes. It asks first; a script needs --yes.")
         private boolean unsafe;
 
         @Option(names = "--yes", description = "With --unsafe: confirm the possible loss of acknowledged writes.")
@@ -149,10 +176,10 @@ abstract class StageCommand extends KvctlCommand {
         @Override
         List<StagedChange> changes(AdminConnection admin) {
             if (unsafe && !yes) {
-                throw CommandFailure.usage(
-                        "--unsafe may lose writes that " + node(dead)
-                                + " acknowledged and no remaining owner has; nothing was staged",
-                        "start the other owners again; if they are lost too, add --yes to accept the loss");
+                String risk = "--unsafe may lose writes that " + node(dead) + " acknowledged and no remaining owner has";
+                Confirmation.require(terminal(), "At the commit, " + risk + ".", CommandFailure.usage(
+                        risk + "; nothing was staged",
+                        "start the other owners again; if they are lost too, add --yes to accept the loss"));
             }
             return List.of(of(dead).setReplace(StagedChange.Replace.newBuilder()
                             .setBy(by.isEmpty() ? "" : node(by))

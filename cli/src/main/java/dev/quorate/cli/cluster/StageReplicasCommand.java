@@ -1,5 +1,8 @@
 package dev.quorate.cli.cluster;
 
+import dev.quorate.cli.connect.ClusterChanges;
+import java.util.List;
+import java.util.ArrayList;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Levels;
@@ -26,14 +29,22 @@ public abstract class StageReplicasCommand extends KvctlCommand {
         StageReplicasRequest request = StageReplicasRequest.newBuilder()
                 .setChange(StagedReplicas.newBuilder().setBucket(bucket).setReplicas(replicas))
                 .build();
-        StageReplicasResponse staged = AdminConnection.once(options(), admin -> {
+        List<StagedReplicas> dropped;
+        StageReplicasResponse staged;
+        try (AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireGrowth(admin.topology());
-            return admin.change(stubs -> stubs.cluster().stageReplicas(request));
-        });
+            dropped = new ArrayList<>(ClusterChanges.cluster(admin).getStagedReplicasList());
+            staged = admin.change(stubs -> stubs.cluster().stageReplicas(request));
+        }
+        dropped.removeAll(staged.getStagedList());
+        dropped.forEach(former -> say("warning: this replaces the staged change '" + ReplicasText.words(former) + "'"));
         if (options().json()) {
             JsonObject json = new JsonObject();
             json.addProperty("ringVersion", staged.getRingVersion());
             json.add("stagedReplicas", Json.array(staged.getStagedList(), ReplicasText::json));
+            if (!dropped.isEmpty()) {
+                json.add("dropped", Json.array(dropped, ReplicasText::json));
+            }
             printJson(json);
         } else if (staged.getStagedCount() > 0) {
             Table table = new Table("STAGED");

@@ -1,5 +1,7 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.proto.admin.v1.Growth;
+import java.util.ArrayList;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Quantities;
@@ -65,7 +67,27 @@ public final class ClusterChanges {
     /** @param plan the one that was committed */
     public record Committed(GetPlanResponse plan, CommitPlanResponse answer) {}
 
-    /** Commits a plan that was just made. If a transfer that ended meanwhile has made it stale, commits the new plan. */
+    /** What the plan does that no later plan can undo, in whole sentences. */
+    public static List<String> lastingEffects(GetPlanResponse plan) {
+        List<String> effects = new ArrayList<>();
+        for (StagedChange change : plan.getChangesList()) {
+            if (change.hasReplace()) {
+                effects.add(words(change) + ", and is refused if it comes back.");
+            }
+        }
+        Growth growth = plan.getGrowth();
+        if (growth.getReplicasAfter() > growth.getReplicasBefore()) {
+            effects.add("The ring gets " + growth.getReplicasAfter() + " replicas.");
+        }
+        growth.getRaisesList()
+                .forEach(raise -> effects.add("Bucket " + raise.getBucket() + " gets N=" + raise.getAfter().getN() + "."));
+        return effects;
+    }
+
+    /**
+     * Commits a plan that was just made. If a transfer that ended meanwhile has made it stale, commits the new plan, unless that has other
+     * {@link #lastingEffects}, which the caller has not seen.
+     */
     public static Committed commitCurrent(AdminConnection admin, GetPlanResponse made) {
         GetPlanResponse plan = made;
         for (int attempt = 1; ; attempt++) {
@@ -75,7 +97,8 @@ public final class ClusterChanges {
                 GetPlanResponse now = plan(admin, "");
                 boolean stale = refused.exitCode() == ExitCode.PRECONDITION
                         && !now.getPlanId().isEmpty()
-                        && !now.getPlanId().equals(plan.getPlanId());
+                        && !now.getPlanId().equals(plan.getPlanId())
+                        && lastingEffects(now).equals(lastingEffects(made));
                 if (!stale || attempt == MOST_PLANS) {
                     throw refused;
                 }

@@ -1,5 +1,7 @@
 package dev.quorate.cli.dev;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.ExitCode;
@@ -18,6 +20,9 @@ public final class DevDownCommand extends DevCommand {
     @Option(names = "--wipe", description = "Also delete the cluster with all its data and logs.")
     private boolean wipe;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() throws Exception {
         if (isForAllLinked()) {
@@ -32,19 +37,15 @@ public final class DevDownCommand extends DevCommand {
             }
             return ExitCode.OK;
         }
-        if (wipe) {
-            requireOwn();
-        }
+        confirmWipe(folder);
         stop(folder, "");
         sayWhatIsLeft(folder, "the cluster");
         return ExitCode.OK;
     }
 
     private void stopLinked() throws IOException, InterruptedException {
-        if (wipe) {
-            requireOwn();
-        }
         ClusterFolder top = top();
+        confirmWipe(top);
         try (ClusterFolder.Lock ignored = top.lock()) {
             LinkedClusters clusters = linked().orElseThrow();
             for (String name : clusters.existing().keySet()) {
@@ -56,6 +57,13 @@ public final class DevDownCommand extends DevCommand {
             }
         }
         sayWhatIsLeft(top, "the clusters");
+    }
+
+    private void confirmWipe(ClusterFolder folder) {
+        if (wipe) {
+            requireOwn();
+            confirmation.ask(terminal(), "All data and logs in " + folder.root() + " are deleted.");
+        }
     }
 
     private void stop(ClusterFolder folder, String prefix) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package dev.quorate.cli.dev;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.local.ClusterFile;
@@ -40,6 +42,9 @@ public final class DevRemoveCommand extends DevCommand {
             description = "Time limit for the data to move. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() throws Exception {
         try (ClusterFolder.Lock ignored = lockOwn()) {
@@ -54,6 +59,9 @@ public final class DevRemoveCommand extends DevCommand {
                         node.id() + " does not run, so it cannot send its data to the other nodes",
                         "start it: kvctl dev start " + node.number() + "; or replace it without its data: kvctl dev"
                                 + " remove " + node.number() + " --dead");
+            }
+            if (dead) {
+                confirmation.ask(terminal(), node.id() + " is replaced, and its data is deleted without being sent.");
             }
             try (AdminConnection admin = admin(cluster, others)) {
                 if (dead && node.alive()) {

@@ -2,6 +2,8 @@ package dev.quorate.cli.dev;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauses;
 import dev.quorate.cli.local.ClusterFile;
@@ -184,9 +186,13 @@ abstract class NodesCommand extends DevCommand {
     /** Deletes the data of nodes, but not their configuration. */
     @Command(name = "wipe", description = "Kill nodes and delete their data, like a lost disk.")
     static final class Wipe extends NodesCommand {
+        @Mixin
+        private Confirmation confirmation;
 
         @Override
         void act(LocalCluster cluster, List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
+            List<String> names = nodes.stream().map(ClusterFile.Node::id).toList();
+            confirmation.ask(terminal(), "The data of " + String.join(", ", names) + " is deleted.");
             for (ClusterFile.Node node : nodes) {
                 cluster.wipe(node);
                 say(node.id() + " wiped and down; start it empty with: " + commandOn("start", node));

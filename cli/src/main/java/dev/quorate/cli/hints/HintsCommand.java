@@ -1,5 +1,6 @@
 package dev.quorate.cli.hints;
 
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -96,7 +97,7 @@ abstract class HintsCommand extends KvctlCommand {
             footer = {
                 "",
                 "A hint can hold the only copy of a sloppy write, so this may lose",
-                "acknowledged writes. It needs --yes.",
+                "acknowledged writes. It asks first; a script needs --yes.",
                 "",
                 "Example:",
                 "  kvctl hints purge n2 --yes"
@@ -111,9 +112,9 @@ abstract class HintsCommand extends KvctlCommand {
         @Override
         protected ExitCode run() {
             if (!yes) {
-                throw CommandFailure.usage(
+                Confirmation.require(terminal(), "The hints for " + owner + " are deleted, which may lose acknowledged writes.", CommandFailure.usage(
                         "deleting the hints for " + owner + " may lose acknowledged writes; nothing was deleted",
-                        "wait until they are delivered: kvctl hints wait " + owner + "; or add --yes");
+                        "wait until they are delivered: kvctl hints wait " + owner + "; or add --yes"));
             }
             PurgeHintsRequest request =
                     PurgeHintsRequest.newBuilder().setOwner(owner).build();

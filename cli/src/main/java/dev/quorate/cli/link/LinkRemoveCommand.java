@@ -1,5 +1,7 @@
 package dev.quorate.cli.link;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.ExitCode;
@@ -17,8 +19,12 @@ final class LinkRemoveCommand extends KvctlCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the link, for example west.")
     private String name;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() {
+        confirmation.ask(terminal(), "The link " + name + " ends, and the keys that wait for it are not sent.");
         RemoveLinkResponse removed = AdminConnection.once(options(), admin -> LinkChanges.remove(admin, name));
         say("link " + name + " removed; if " + name + " still has a link to this cluster, remove it there");
         if (options().json()) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.repair;
 
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -69,9 +70,10 @@ public final class AcceptLossCommand extends KvctlCommand {
             return loss;
         }
         if (!yes) {
-            throw CommandFailure.usage(
-                    node + " may have lost the only copy of " + Losses.text(loss) + "; nothing was changed",
-                    "add --yes to let these keys count as absent");
+            String problem = node + " may have lost the only copy of " + Losses.text(loss);
+            Confirmation.require(terminal(), problem + ". These keys will count as absent.", CommandFailure.usage(
+                    problem + "; nothing was changed",
+                    "add --yes to let these keys count as absent"));
         }
         return admin.callAt(address, stubs -> stubs.repair().acceptLoss(AcceptLossRequest.getDefaultInstance()))
                 .getAccepted();

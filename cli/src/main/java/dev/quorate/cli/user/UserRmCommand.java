@@ -1,5 +1,7 @@
 package dev.quorate.cli.user;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.ExitCode;
@@ -24,12 +26,19 @@ import picocli.CommandLine.Command;
             "  kvctl user rm anonymous"
         })
 final class UserRmCommand extends UserCommand {
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() throws InterruptedException {
         DeleteUserRequest request =
                 DeleteUserRequest.newBuilder().setName(name()).build();
         try (AdminConnection admin = connect()) {
             User user = existing(admin);
+            // The user anonymous has no tokens, so adding it again restores all of it.
+            if (!name().equals(ANONYMOUS)) {
+                confirmation.ask(terminal(), "The user " + name() + " is removed, and its tokens stop working.");
+            }
             long ringVersion = change(admin, users -> users.deleteUser(request)).getRingVersion();
             say("user " + name() + " removed; its rights were: " + UserText.rights(user));
             List<String> behind = awaitNodes(admin, ringVersion);

@@ -1,5 +1,7 @@
 package dev.quorate.cli.user;
 
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -38,6 +40,9 @@ final class UserTokenCommand extends UserCommand {
             description = "Write the token to this new file, with mode 0600. Nothing is overwritten.")
     private @Nullable Path out;
 
+    @Mixin
+    private Confirmation confirmation;
+
     @Override
     protected ExitCode run() throws InterruptedException {
         String name = name();
@@ -57,6 +62,7 @@ final class UserTokenCommand extends UserCommand {
                 AddTokenResponse added = change(admin, users -> users.addToken(request));
                 deliver(admin, added.getRingVersion(), added.getUser(), token, file);
             } else {
+                confirmation.ask(terminal(), "Token " + revoked + " of the user " + name + " stops working.");
                 RevokeTokenRequest request = RevokeTokenRequest.newBuilder()
                         .setName(name)
                         .setNumber(Integer.parseInt(revoked))
