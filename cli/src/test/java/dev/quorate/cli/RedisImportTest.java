@@ -1,12 +1,23 @@
 package dev.quorate.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.rows.RedisSource;
+import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.rows.RowSink;
+import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -14,14 +25,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
 
 /** Imports from a real Redis or Valkey, which listens on loopback with and without TLS. */
 final class RedisImportTest {
@@ -120,6 +135,78 @@ final class RedisImportTest {
         assertThat(kvctl(PASSWORD, "rediss://127.0.0.1:" + tlsPort + " --from-ca ca.pem --match a*")
                         .out())
                 .isEqualTo("1 row imported\n");
+    }
+
+    @Test
+    void aReplicaWithoutItsPrimaryIsImportedOnlyOnRequest() throws IOException {
+        redis.set("plan", "trial");
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            redis.replicaof("127.0.0.1", silent.getLocalPort());
+
+            Run refused = kvctl(PASSWORD, "redis://127.0.0.1:" + port);
+            assertThat(refused.exitCode()).as("%s", refused).isEqualTo(6);
+            assertThat(refused.err()).contains("not in sync with its primary", "--allow-stale");
+            assertThat(node.received(PutRequest.class)).isEmpty();
+
+            Run allowed = kvctl(PASSWORD, "redis://127.0.0.1:" + port + " --allow-stale");
+            assertThat(allowed.exitCode()).as("%s", allowed).isZero();
+            assertThat(allowed.err()).contains("not in sync with its primary");
+            assertThat(node.values("default", "plan")).containsExactly("trial");
+        }
+    }
+
+    @Test
+    void aScanContinuesWhenTheServerClosesItsConnection() throws InterruptedException {
+        redis.select(3);
+        redis.mset(IntStream.range(0, 2400).mapToObj(i -> "k" + i / 2).toArray(String[]::new));
+        redis.aclSetUser("reader", "on", ">" + PASSWORD, "~*", "+@read", "+select");
+        Runnable disconnect = () -> redis.clientKill(
+                ClientKillParams.clientKillParams().type(ClientType.NORMAL).skipMe(ClientKillParams.SkipMe.YES));
+
+        Rows rows = read("default", disconnect);
+        assertThat(rows.keys).hasSize(1200);
+        assertThat(rows.warnings).isEmpty();
+
+        Rows unchecked = read("reader", disconnect);
+        assertThat(unchecked.keys).hasSize(1200);
+        assertThat(String.join("\n", unchecked.warnings)).contains("refuses INFO", "whether it has restarted");
+
+        assertThatThrownBy(() -> read("default", () -> {
+                    disconnect.run();
+                    redis.configSet("requirepass", "rotated");
+                }))
+                .hasMessageContaining("the import is incomplete");
+    }
+
+    /** Runs the action at every hundredth row, while the source is between two reads. */
+    private Rows read(String user, Runnable action) throws InterruptedException {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+        Map<String, String> environment = Map.of("KVCTL_TIMEOUT", "30s", "REDISCLI_AUTH", PASSWORD);
+        GlobalOptions options = new GlobalOptions(
+                new Terminal(InputStream.nullInputStream(), nowhere, nowhere, environment, folder, false));
+        Rows rows = new Rows(new HashSet<>(), new HashSet<>(), action);
+        new RedisSource("redis://" + user + ":@127.0.0.1:" + port + "/3", null, null, false, options).read(rows);
+        return rows;
+    }
+
+    private record Rows(Set<ByteString> keys, Set<String> warnings, Runnable action) implements RowSink {
+        @Override
+        public void accept(Row row) {
+            keys.add(row.key());
+            if (keys.size() % 100 == 0) {
+                action.run();
+            }
+        }
+
+        @Override
+        public void reject(Row.Origin origin, String cause) {
+            throw new AssertionError(cause);
+        }
+
+        @Override
+        public void warn(Row.Origin origin, String text) {
+            warnings.add(text);
+        }
     }
 
     private Run kvctl(String password, String from) {

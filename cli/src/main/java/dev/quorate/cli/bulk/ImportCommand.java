@@ -79,6 +79,11 @@ public final class ImportCommand extends KvctlCommand {
     private @Nullable String match;
 
     @Option(
+            names = "--allow-stale",
+            description = "With --from: also read a replica that is not in sync with its primary.")
+    private boolean allowStale;
+
+    @Option(
             names = "--dry-run",
             description = "Check all rows against the cluster's buckets and limits, and write nothing.")
     private boolean dryRun;
@@ -121,7 +126,7 @@ public final class ImportCommand extends KvctlCommand {
             store(new FileSource(files.isEmpty() ? List.of("-") : files, fileOptions, terminal())::read, pace);
             return report(Map.of());
         }
-        RedisSource redis = new RedisSource(from, match, fromCa, options());
+        RedisSource redis = new RedisSource(from, match, fromCa, allowStale, options());
         store(redis::read, pace);
         return report(redis.otherTypes());
     }
@@ -136,6 +141,7 @@ public final class ImportCommand extends KvctlCommand {
         }
         if (from == null) {
             CommandFailure.require(match == null && fromCa == null, "--match and --from-ca need --from");
+            CommandFailure.require(!allowStale, "--allow-stale needs --from");
             CommandFailure.require(
                     !files.isEmpty() || !terminal().interactive(),
                     "name a FILE, - for standard input, or a server with --from");

@@ -48,16 +48,24 @@ public final class RedisSource {
 
     private final RedisUrl url;
     private final Row.Origin origin;
+    private final boolean allowStale;
     private final DefaultJedisClientConfig config;
     private final ScanParams scan = new ScanParams().count(PAGE_KEYS);
     private final Map<String, Long> otherTypes = new TreeMap<>();
+
+    private record Page(ScanResult<byte[]> scan, List<Found> keys) {}
 
     private record Found(ByteString key, Response<String> type, Response<Long> bytes) {}
 
     private record Fetched(ByteString key, Response<byte[]> value, Response<Long> ttlMillis) {}
 
-    /** @param ca the authorities for TLS; null for those of the system */
-    public RedisSource(String address, @Nullable String pattern, @Nullable Path ca, GlobalOptions options) {
+    /**
+     * @param ca the authorities for TLS; null for those of the system
+     * @param allowStale whether a replica that has lost its primary gets a warning instead of an error
+     */
+    public RedisSource(
+            String address, @Nullable String pattern, @Nullable Path ca, boolean allowStale, GlobalOptions options) {
+        this.allowStale = allowStale;
         url = RedisUrl.parse(address, options.terminal().environment().get("REDISCLI_AUTH"));
         origin = new Row.Origin(url.toString(), 0);
         CommandFailure.require(ca == null || url.tls(), "--from-ca needs a URL that begins with rediss:");
@@ -107,47 +115,38 @@ public final class RedisSource {
     }
 
     public void read(RowSink sink) throws InterruptedException {
-        try (Jedis redis = new Jedis(new HostAndPort(url.host(), url.port()), config)) {
-            ScanResult<byte[]> page = redis.scan(ScanParams.SCAN_POINTER_START_BINARY, scan);
-            warnOfOtherKeys(redis, sink);
+        RedisConnection redis = new RedisConnection(
+                () -> new Jedis(new HostAndPort(url.host(), url.port()), config),
+                new RedisChecks(origin, url.database(), allowStale, sink));
+        try (redis) {
+            Page page = redis.read(open -> page(open, ScanParams.SCAN_POINTER_START_BINARY));
             while (true) {
                 for (List<Found> batch : Batches.of(
-                        strings(redis, page.getResult(), sink),
-                        found -> found.bytes().get().intValue())) {
-                    fetch(redis, batch, sink);
+                        strings(page.keys(), sink), found -> found.bytes().get().intValue())) {
+                    pass(redis.read(open -> fetch(open, batch)), sink);
                 }
-                if (page.isCompleteIteration()) {
+                if (page.scan().isCompleteIteration()) {
                     return;
                 }
-                page = redis.scan(page.getCursorAsBytes(), scan);
+                byte[] cursor = page.scan().getCursorAsBytes();
+                page = redis.read(open -> page(open, cursor));
             }
         } catch (JedisException e) {
-            throw failure(e);
+            throw failure(e, redis.hasAnswered());
         }
     }
 
-    private void warnOfOtherKeys(Jedis redis, RowSink sink) {
-        try {
-            for (String line : redis.info().lines().toList()) {
-                if (line.equals("cluster_enabled:1")) {
-                    sink.warn(origin, "this is one node of a Redis Cluster; import from each of its primaries");
-                } else if (line.matches("db\\d+:keys=.*") && !line.startsWith("db" + url.database() + ":")) {
-                    sink.warn(
-                            origin,
-                            "database " + line.substring(2, line.indexOf(':'))
-                                    + " has keys too; to import them, end the URL with its number");
-                }
-            }
-        } catch (JedisDataException refused) {
-            sink.warn(origin, "the server refuses INFO, so check yourself whether other databases or nodes have keys");
-        }
-    }
-
-    private List<Found> strings(Jedis redis, List<byte[]> keys, RowSink sink) {
-        List<Found> all = new ArrayList<>();
+    private Page page(Jedis redis, byte[] cursor) {
+        Page page = new Page(redis.scan(cursor, scan), new ArrayList<>());
         try (Pipeline pipeline = redis.pipelined()) {
-            keys.forEach(key -> all.add(new Found(ByteString.copyFrom(key), pipeline.type(key), pipeline.strlen(key))));
+            for (byte[] key : page.scan().getResult()) {
+                page.keys().add(new Found(ByteString.copyFrom(key), pipeline.type(key), pipeline.strlen(key)));
+            }
         }
+        return page;
+    }
+
+    private List<Found> strings(List<Found> all, RowSink sink) {
         List<Found> strings = new ArrayList<>();
         for (Found found : all) {
             try {
@@ -177,7 +176,7 @@ public final class RedisSource {
         }
     }
 
-    private void fetch(Jedis redis, List<Found> batch, RowSink sink) throws InterruptedException {
+    private static List<Fetched> fetch(Jedis redis, List<Found> batch) {
         List<Fetched> all = new ArrayList<>();
         try (Pipeline pipeline = redis.pipelined()) {
             for (Found found : batch) {
@@ -185,6 +184,10 @@ public final class RedisSource {
                 all.add(new Fetched(found.key(), pipeline.get(key), pipeline.pttl(key)));
             }
         }
+        return all;
+    }
+
+    private void pass(List<Fetched> all, RowSink sink) throws InterruptedException {
         Instant now = Instant.now();
         for (Fetched fetched : all) {
             try {
@@ -209,13 +212,16 @@ public final class RedisSource {
     }
 
     /** Without the exception itself, which --debug would print. */
-    private CommandFailure failure(JedisException e) {
-        String message = url + ": " + cause(e);
+    private CommandFailure failure(JedisException e, boolean begun) {
+        String message = url + ": " + cause(e) + (begun ? "; the import is incomplete" : "");
         if (e instanceof JedisAccessControlException || message.contains("NOAUTH")) {
             return new CommandFailure(
                     ExitCode.DENIED,
                     message,
                     "check the user and its rights, and give its password in REDISCLI_AUTH or in the URL");
+        }
+        if (begun) {
+            return new CommandFailure(ExitCode.FAILURE, message, "run the command again when the server answers");
         }
         return new CommandFailure(
                 ExitCode.FAILURE,

@@ -156,11 +156,11 @@ final class InputFilesTest {
     }
 
     private FileSource source(List<String> names) {
-        PrintStream unused = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
         return new FileSource(
                 names,
                 Reading.options("--key-attribute=id", "--value-attribute=id", "--ttl-attribute", ""),
-                new Terminal(InputStream.nullInputStream(), unused, unused, Map.of(), folder, false));
+                new Terminal(InputStream.nullInputStream(), nowhere, nowhere, Map.of(), folder, false));
     }
 
     private void summarize(Instant time) throws Exception {
