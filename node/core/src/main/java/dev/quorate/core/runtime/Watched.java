@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds reactions to stages, without hiding the defects of these reactions. A {@link CompletionStage} keeps an exception
  * of a reaction for a dependent stage, which usually does not exist: the operation would never end, for no visible
- * reason. Here the exception is thrown again as a task of the loop, which ends the process.
+ * reason. Here the exception is thrown again as a task of the loop, which ends the process. So is an {@link Error} by which the stage
+ * itself has failed, since the reaction would take it for an ordinary failure.
  */
 public final class Watched {
     private Watched() {}
@@ -16,6 +17,10 @@ public final class Watched {
             CompletionStage<T> stage, EventLoop loop, BiConsumer<@Nullable T, @Nullable Throwable> reaction) {
         stage.whenComplete((value, failure) -> {
             try {
+                Error error = errorIn(failure);
+                if (error != null) {
+                    throw error;
+                }
                 reaction.accept(value, failure);
             } catch (RuntimeException | Error defect) {
                 loop.execute(() -> {
@@ -24,5 +29,15 @@ public final class Watched {
                 throw defect;
             }
         });
+    }
+
+    /** The failure itself or the first of its causes that is an {@link Error}; null if none is. */
+    public static @Nullable Error errorIn(@Nullable Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof Error error) {
+                return error;
+            }
+        }
+        return null;
     }
 }

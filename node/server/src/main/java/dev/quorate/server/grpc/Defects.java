@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.server.system.NettyEventLoop;
 import com.google.rpc.Status;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.LogRateLimits;
@@ -8,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Unexpected exceptions: the log gets their trace with an operation id, and the caller only the id. */
+/** Unexpected exceptions: the log gets their trace with an operation id, and the caller only the id. An {@link Error} ends the process. */
 public final class Defects {
     private static final Logger LOG = LoggerFactory.getLogger(Defects.class);
 
@@ -28,6 +29,7 @@ public final class Defects {
 
     /** Counts and logs an exception when no caller waits. A peer may cause the same one a thousand times a second: the log gets a few of each kind. */
     public void note(String operation, Throwable thrown) {
+        NettyEventLoop.escalate(thrown);
         counted.increment();
         if (traces.permits(operation + thrown.getClass())) {
             LOG.error("{} failed because of a defect; quorate_defects_total counts the next ones", operation, thrown);
@@ -54,6 +56,7 @@ public final class Defects {
 
     /** Logs the exception and returns the status for the caller. */
     public Status report(String operation, Throwable thrown) {
+        NettyEventLoop.escalate(thrown);
         String id = node + "-" + Long.toHexString(boot.getAsLong()) + "-" + ++last;
         counted.increment();
         if (traces.permits(operation + thrown.getClass())) {

@@ -153,7 +153,7 @@ final class Reads {
         private <T extends @Nullable Object> CompletionStage<T> now(Function<LmdbReader, T> read) {
             try {
                 return CompletableFuture.completedFuture(read.apply(loopReader));
-            } catch (RuntimeException failure) {
+            } catch (RuntimeException | Error failure) {
                 return CompletableFuture.failedFuture(failed(failure));
             }
         }

@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
  * each kind, one line is logged now and then, with the number of those left out.
  */
 final class ForwardedLog extends Handler {
+    /** Only here does gRPC tell of the exception that has ended a connection. The field keeps the logger, and so its level, from being collected. */
+    private static final Logger CONNECTIONS =
+            Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
+
     /** By logger and exception. */
     private final LogRateLimits kinds;
 
@@ -29,12 +33,17 @@ final class ForwardedLog extends Handler {
             root.removeHandler(handler);
         }
         root.setLevel(Level.WARNING);
+        CONNECTIONS.setLevel(Level.INFO);
         root.addHandler(new ForwardedLog(new SystemClock()));
     }
 
     @Override
     public void publish(LogRecord record) {
         Throwable thrown = record.getThrown();
+        NettyEventLoop.escalate(thrown);
+        if (CONNECTIONS.getName().equals(record.getLoggerName())) {
+            return;
+        }
         if (thrown instanceof Http2Exception.StreamException stream && stream.error() == Http2Error.STREAM_CLOSED) {
             // A client cancelled a call before its answer. With a slow node, thousands a second do that, and logging
             // would make it slower.

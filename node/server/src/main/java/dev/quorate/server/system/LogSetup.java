@@ -1,5 +1,7 @@
 package dev.quorate.server.system;
 
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -48,6 +50,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(appender);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         context.getLogger("io.netty").setLevel(Level.WARN);
+        EscalatedErrors errors = new EscalatedErrors();
+        errors.setContext(context);
+        errors.start();
+        context.getLogger("io.grpc").addAppender(errors);
         // It warns on a machine without a hardware address, which only the names of channels would use.
         context.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
                 .setLevel(Level.ERROR);
@@ -77,6 +83,16 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     public static long lostLines() {
         LogWriter current = writer;
         return current == null ? 0 : current.lostLines();
+    }
+
+    /** Netty only logs what its own tasks and listeners throw, so its log is the one place where the node can learn of that. */
+    private static final class EscalatedErrors extends UnsynchronizedAppenderBase<ILoggingEvent> {
+        @Override
+        protected void append(ILoggingEvent event) {
+            if (event.getThrowableProxy() instanceof ThrowableProxy thrown) {
+                NettyEventLoop.escalate(thrown.getThrowable());
+            }
+        }
     }
 
     /** The message with its control characters written out, so that no key, name or address can forge a line of the log. */

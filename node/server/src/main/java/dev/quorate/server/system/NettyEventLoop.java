@@ -1,5 +1,8 @@
 package dev.quorate.server.system;
 
+import java.util.concurrent.CompletionStage;
+import dev.quorate.core.runtime.Watched;
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.runtime.EventLoop;
@@ -36,7 +39,7 @@ import java.util.function.Supplier;
  * between, so a request is decoded, decided, logged and fanned out without a thread hop.
  *
  * <p>If a task throws an exception, the node's state may be wrong, and no caller waits for the outcome. So the exception goes to {@code defects}, which
- * ends the process in production.
+ * ends the process in production. So does an {@link Error} outside a task, see {@link #escalate}.
  */
 public final class NettyEventLoop implements EventLoop {
     private static final Duration QUIET = Duration.ZERO;
@@ -89,6 +92,22 @@ public final class NettyEventLoop implements EventLoop {
     public void rename(String name) {
         threadName = name;
         execute(() -> Thread.currentThread().setName(name));
+    }
+
+    /**
+     * Treats an {@link Error} among the causes of a failure like one of a task, if the caller runs on a loop. Netty, gRPC and stages catch everything, and end at
+     * most a connection. But an error can strike between any two steps of core: Java reports an unreadable page of a mapped file some time after the read.
+     */
+    public static void escalate(@Nullable Throwable failure) {
+        Error error = Watched.errorIn(failure);
+        if (error != null && Thread.currentThread() instanceof LoopThread thread) {
+            thread.owner.defects.accept(error);
+        }
+    }
+
+    /** For a stage that nothing else waits for, and that would hide an {@link Error} of its last reaction. */
+    public static void escalateErrorOf(CompletionStage<?> last) {
+        var unused = last.whenComplete((value, failure) -> escalate(failure));
     }
 
     /** Call once, on the first loop's object, before the node serves. They stop with it. */
@@ -197,6 +216,7 @@ public final class NettyEventLoop implements EventLoop {
             try {
                 answer.complete(task.get());
             } catch (Throwable thrown) {
+                escalate(thrown);
                 answer.completeExceptionally(thrown);
             }
         });

@@ -3,6 +3,8 @@ package dev.quorate.server.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.runtime.Watched;
+import java.util.concurrent.CompletableFuture;
 import dev.quorate.core.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,32 @@ class NettyEventLoopTest {
     @AfterEach
     void stop() throws Exception {
         loop.stop();
+    }
+
+    @Test
+    void anErrorThatOnlyNettyCatchesIsADefect() throws Exception {
+        Error error = new InternalError("planted");
+        loop.group().execute(() -> {
+            throw error;
+        });
+
+        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(error);
+    }
+
+    @Test
+    void anErrorThatAStageHoldsIsADefectAndAnExceptionIsNot() throws Exception {
+        Error ofReaction = new InternalError("in a reaction");
+        Error ofStage = new InternalError("in a stage");
+        loop.execute(() -> {
+            NettyEventLoop.escalateErrorOf(CompletableFuture.failedFuture(new IllegalStateException()));
+            NettyEventLoop.escalateErrorOf(CompletableFuture.completedFuture(1).thenRun(() -> {
+                throw ofReaction;
+            }));
+            Watched.whenComplete(CompletableFuture.failedFuture(new IllegalStateException(ofStage)), loop, (value, failure) -> {});
+        });
+
+        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofReaction);
+        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofStage);
     }
 
     @Test

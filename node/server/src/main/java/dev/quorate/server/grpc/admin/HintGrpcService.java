@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.admin;
 
+import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.hints.HintDelivery.HintStatus;
 import dev.quorate.core.hints.HintDelivery.Purged;
@@ -70,7 +71,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
             Answers.fail(observer, notAnOwner(request.getOwner()));
             return;
         }
-        core.call(shard -> shard.hints().purge(owner)).thenApply(Purged::sum).whenComplete((purged, thrown) -> {
+        NettyEventLoop.escalateErrorOf(core.call(shard -> shard.hints().purge(owner)).thenApply(Purged::sum).whenComplete((purged, thrown) -> {
             if (purged == null) {
                 Answers.fail(observer, defects.report("purge hints", thrown));
                 return;
@@ -85,7 +86,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
             }
             var answer = PurgeHintsResponse.newBuilder().setPurged(purged.dropped());
             Answers.send(observer, answer.build());
-        });
+        }));
     }
 
     private static @Nullable NodeId owner(String name) {

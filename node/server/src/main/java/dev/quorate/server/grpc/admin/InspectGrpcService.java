@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.admin;
 
+import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
@@ -59,7 +60,7 @@ public final class InspectGrpcService extends InspectServiceGrpc.InspectServiceI
         int slot = placed.match(Placement::slot, failure -> -1);
         var collected = core.router().inspect(bucket, ProtoValues.copyOf(request.getKey()), null);
         takePlace((ServerCallStreamObserver<InspectKeyResponse>) observer, collected.toCompletableFuture());
-        var unused = collected.whenComplete((result, thrown) -> {
+        NettyEventLoop.escalateErrorOf(collected.whenComplete((result, thrown) -> {
             if (result == null) {
                 Answers.fail(observer, defects.report("inspect", thrown));
                 return;
@@ -67,7 +68,7 @@ public final class InspectGrpcService extends InspectServiceGrpc.InspectServiceI
             result.match(
                     inspections -> Answers.send(observer, response(slot, inspections)),
                     failure -> Answers.fail(observer, failure));
-        });
+        }));
     }
 
     /** Counts the inspection until the call is over and all replicas have answered: a cancelled call still waits for them. */

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.admin;
 
+import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.node.Loops;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse;
@@ -30,13 +31,13 @@ public final class MonitoringGrpcService extends MonitoringServiceGrpc.Monitorin
 
     @Override
     public void getLoad(GetLoadRequest request, StreamObserver<GetLoadResponse> observer) {
-        var unused = poll.load().whenComplete((load, thrown) -> {
+        NettyEventLoop.escalateErrorOf(poll.load().whenComplete((load, thrown) -> {
             if (load == null) {
                 Answers.fail(observer, defects.report("load", thrown));
             } else {
                 Answers.send(observer, load);
             }
-        });
+        }));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.admin;
 
+import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.Shard;
 import dev.quorate.core.antientropy.RepairStatus;
@@ -95,7 +96,7 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
 
     private void giveUpLostKeys(StreamObserver<AcceptLossResponse> observer) {
         // A failed log ends the process.
-        var unused = core.call(shard -> shard.replica().lost().accept()).thenAccept(losses -> {
+        NettyEventLoop.escalateErrorOf(core.call(shard -> shard.replica().lost().accept()).thenAccept(losses -> {
             Loss accepted = loss(losses);
             if (!accepted.equals(Loss.getDefaultInstance())) {
                 LOG.warn(
@@ -110,7 +111,7 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
                             .setNode(self.toString())
                             .setAccepted(accepted)
                             .build());
-        });
+        }));
     }
 
     private static Loss loss(List<LossReport> shards) {

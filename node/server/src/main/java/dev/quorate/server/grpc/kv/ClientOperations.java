@@ -313,6 +313,7 @@ public final class ClientOperations {
         long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
+            try {
             long nanos = ended(call, kind, startNanos, requestBytes, result);
             from.read(-read);
             if (result instanceof Result.Answered<A> answered) {
@@ -322,12 +323,11 @@ public final class ClientOperations {
                 // Else a client whose reads are all refused for their size would never be slowed down.
                 from.answered(failed.failure().valueBytes());
             }
-            try {
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
                     slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
                 }
                 tell(call, kind, bucket, result, thrown, recipient);
-            } catch (RuntimeException defect) {
+            } catch (RuntimeException | Error defect) {
                 // The stage would hide it, and the client would wait for its deadline.
                 recipient.failed(context.defects().report(kind.logName, defect));
             }

@@ -434,6 +434,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
 
     @Override
     public void onError(Throwable thrown) {
+        NettyEventLoop.escalate(thrown);
         Handshakes.Mismatch mismatch = Handshakes.mismatch(thrown).orElse(null);
         if (mismatch != null) {
             onLoop(() -> {

@@ -57,7 +57,7 @@ final class Block {
 
     static int checksum(ByteBuffer bytes, int recordsAt) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(COUNT_AT, recordsAt - COUNT_AT));
+        MappedChecksum.update(crc, bytes, COUNT_AT, recordsAt - COUNT_AT);
         return (int) crc.getValue();
     }
 

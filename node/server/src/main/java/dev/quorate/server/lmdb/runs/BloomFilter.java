@@ -58,7 +58,7 @@ final class BloomFilter {
         CRC32C crc = new CRC32C();
         crc.update(from.toBytes().unsafeArray());
         crc.update(to.toBytes().unsafeArray());
-        crc.update(filter.slice(0, filter.limit() - Integer.BYTES));
+        MappedChecksum.update(crc, filter, 0, filter.limit() - Integer.BYTES);
         return (int) crc.getValue();
     }
 

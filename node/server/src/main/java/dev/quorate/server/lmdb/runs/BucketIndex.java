@@ -112,7 +112,7 @@ final class BucketIndex {
 
     static int crc(ByteBuffer index, int offset, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(index.slice(offset, length));
+        MappedChecksum.update(crc, index, offset, length);
         return (int) crc.getValue();
     }
 }

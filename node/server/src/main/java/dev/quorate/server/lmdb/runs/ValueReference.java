@@ -77,7 +77,7 @@ record ValueReference(long lsn, int bucket, int length, long head) {
 
     private static int checksum(ByteBuffer reference) {
         CRC32C crc = new CRC32C();
-        crc.update(reference.slice(0, CHECKSUM_AT));
+        MappedChecksum.update(crc, reference, 0, CHECKSUM_AT);
         return (int) crc.getValue();
     }
 
