@@ -61,6 +61,14 @@ class NodeCommandsTest {
     }
 
     @Test
+    void clusterStatusNamesLostKeysAsAProblem() {
+        GetNodeStatusResponse.Builder lost =
+                using(100).addStorageWarnings("keys are lost. Next: 'kvctl repair accept-loss n2'");
+        answers(lost, lost);
+        assertThat(kvctl("cluster status").out()).contains("lost keys, see below", "n2: keys are lost. Next:");
+    }
+
+    @Test
     void clusterStatusShowsTheDataFileOfAnEarlierRelease() {
         GetNodeStatusResponse.Builder earlier = using(100).clearDiskUsage().setDataFileBytes(7 << 20);
         answers(earlier, earlier);

@@ -81,6 +81,7 @@ public final class ClusterCommitCommand extends KvctlCommand {
                 say("done after " + Quantities.duration(progress.took().toMillis()));
                 json.addProperty("millis", progress.took().toMillis());
             } else if (committed.getMoves() > 0) {
+                LostKeysNotice.lines(admin).forEach(this::say);
                 say("next: kvctl cluster transfers --watch");
             }
             if (options().json()) {

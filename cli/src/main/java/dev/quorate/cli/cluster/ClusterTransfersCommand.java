@@ -1,5 +1,7 @@
 package dev.quorate.cli.cluster;
 
+import java.util.stream.Collectors;
+import java.util.List;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -34,12 +36,16 @@ public final class ClusterTransfersCommand extends KvctlCommand {
     protected ExitCode run() throws InterruptedException {
         ExitCode exitCode = ExitCode.OK;
         try (AdminConnection admin = AdminConnection.of(options())) {
+            List<String> losses = null;
             while (watching.next(terminal())) {
                 Transfers transfers = Transfers.of(admin);
+                if (losses == null) {
+                    losses = transfers.list().isEmpty() ? List.of() : LostKeysNotice.lines(admin);
+                }
                 if (options().json()) {
                     printJson(json(transfers));
                 } else {
-                    watching.print(options(), text(transfers));
+                    watching.print(options(), losses.stream().map(line -> line + "\n").collect(Collectors.joining()) + text(transfers));
                     if (!watching.on()) {
                         transfers.silent().forEach((node, problem) -> say(node + " does not answer: " + problem));
                     }

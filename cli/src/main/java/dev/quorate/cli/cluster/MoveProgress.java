@@ -20,10 +20,12 @@ public final class MoveProgress {
     private static final int BAR = 30;
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
+    private static final Duration BETWEEN_LOOKS_FOR_LOSS = Duration.ofMinutes(1);
 
     private final PrintStream err;
     private final boolean animated;
     private final long beganNanos = System.nanoTime();
+    private long lookForLossAtNanos = beganNanos;
     private int most;
     private String shown = "";
     private long shownNanos;
@@ -58,6 +60,9 @@ public final class MoveProgress {
                     .filter(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_DRAINING)
                     .map(Member::getId)
                     .toList();
+            if (cluster.getMoves() > 0 && System.nanoTime() - lookForLossAtNanos >= 0) {
+                nameLostKeys(admin);
+            }
             show(cluster, leaving);
             if (cluster.getMoves() == 0 && leaving.isEmpty() && !cluster.hasGrowth()) {
                 endLine();
@@ -74,6 +79,14 @@ public final class MoveProgress {
             }
             Thread.sleep(POLL.toMillis());
         }
+    }
+
+    private void nameLostKeys(AdminConnection admin) {
+        for (String line : LostKeysNotice.lines(admin)) {
+            endLine();
+            err.println(line);
+        }
+        lookForLossAtNanos = System.nanoTime() + BETWEEN_LOOKS_FOR_LOSS.toNanos();
     }
 
     private void show(GetClusterResponse cluster, List<String> leaving) {

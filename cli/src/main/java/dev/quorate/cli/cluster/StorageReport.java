@@ -1,5 +1,6 @@
 package dev.quorate.cli.cluster;
 
+import java.util.Optional;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Quantities;
@@ -51,6 +52,13 @@ public record StorageReport(GetNodeStatusResponse status) {
         }
         status.getStorageWarningsList().forEach(warning -> notes.add(node + ": " + warning));
         return notes;
+    }
+
+    /** The node's warning, with the cure, if it has lost keys that no other replica has. */
+    Optional<String> lostKeys() {
+        return status.getStorageWarningsList().stream()
+                .filter(warning -> warning.contains("kvctl repair accept-loss"))
+                .findFirst();
     }
 
     /** The line for a compaction that is under way. */

@@ -12,6 +12,11 @@ import static dev.quorate.simulation.check.RegisterCall.Verb.GET;
 import static dev.quorate.simulation.check.RegisterCall.Verb.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.OptionalInt;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.GrowthRules;
@@ -302,6 +307,22 @@ class DamagedBlocksTest {
         assertThat(ClientCalls.failure(one.write(only, ClientCalls.ifAbsent("k", "w")))
                         .kind())
                 .isEqualTo(Failure.Kind.RECORD_CORRUPT);
+
+        KeyHash hash = one.node(only).core().shard().replica().keyspace().hash(new Key(1, Bytes.utf8("k")));
+        ClientScan scan = new ClientScan(
+                Bucket.DEFAULT_NAME,
+                Bytes.EMPTY,
+                ClientScan.Detail.KEY,
+                hash,
+                KeyHash.HIGHEST,
+                0,
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty());
+        var scanned = one.node(only).core().router().scan(scan, Duration.ofSeconds(10)).toCompletableFuture();
+        one.pass(Duration.ofSeconds(1));
+        assertThat(scanned).as("long before its deadline").isDone();
+        assertThat(scanned.join().<Failure.Kind>match(page -> null, Failure::kind)).isEqualTo(Failure.Kind.RECORD_CORRUPT);
 
         CompletionStage<LostKeys.LossReport> accepted =
                 one.node(only).core().shard().replica().lost().accept();

@@ -45,6 +45,7 @@ final class ChangeEvent {
     private long firstStamp = Long.MAX_VALUE;
     private boolean listedWithoutRecord;
     private int awaitedReads;
+    private boolean onlyCopyIsDamaged;
     private boolean repairEnded;
 
     ChangeEvent(ChangeRound round, Key key) {
@@ -133,6 +134,8 @@ final class ChangeEvent {
                     ofOwners.put(owner, read.object());
                     merge(read.object());
                 }
+                onlyCopyIsDamaged |=
+                        owners.size() == 1 && reply != null && reply.refusal() == PeerReply.Refusal.CORRUPT;
                 if (--awaitedReads == 0) {
                     allRead(done);
                 }
@@ -142,7 +145,11 @@ final class ChangeEvent {
 
     private void allRead(Consumer<Result<ScannedKey>> done) {
         VersionedObject object = merged;
-        if (ofOwners.size() < required || local.keyspace().isDropped(key)) {
+        if (onlyCopyIsDamaged) {
+            done.accept(Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT)
+                    .with("nodes", local.ownership().owners(key, hash))
+                    .with("cause", "a changed key has no other replica")));
+        } else if (ofOwners.size() < required || local.keyspace().isDropped(key)) {
             done.accept(notMet("the other owners of a changed key are slow, recovering, or have a damaged record"));
         } else if (object == null
                 || !local.fits(new StoredRecord(key, object, null))

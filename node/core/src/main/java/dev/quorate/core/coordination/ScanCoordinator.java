@@ -60,6 +60,9 @@ final class ScanCoordinator {
     /** Before a slot is asked again whose owners are changing or busy. */
     private static final Duration RETRY = Duration.ofMillis(50);
 
+    /** An owner needs a moment to find the sound blocks of a damaged file. Damage that lasts longer may wait for an operator, so the client hears of it. */
+    private static final Duration DAMAGE_PATIENCE = Duration.ofMillis(400);
+
     private final LocalReplica local;
     private final NodeContext node;
     private final ClientGate gate;
@@ -342,6 +345,8 @@ final class ScanCoordinator {
             if (!next.equals(start)) {
                 answer(tokens.seal(identity, next));
             } else if (failure.kind() == Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE
+                    || (failure.kind() == Failure.Kind.RECORD_CORRUPT
+                            && node.clock().nanos() - beganNanos >= DAMAGE_PATIENCE.toNanos())
                     || node.timeUntil(deadlineNanos).compareTo(RETRY.multipliedBy(2)) < 0) {
                 finish(Result.failed(failure));
             } else {

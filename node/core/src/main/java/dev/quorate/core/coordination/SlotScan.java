@@ -48,6 +48,7 @@ final class SlotScan {
     private final List<NodeId> counted = new ArrayList<>();
     private final Map<NodeId, PeerReply.PageScanned> pages = new LinkedHashMap<>();
     private boolean overloaded;
+    private boolean firstOwnerIsDamaged;
     private boolean finished;
 
     /** @param quorums ascending by n, so that the owners of a narrow bucket count for the wide ones too */
@@ -102,6 +103,11 @@ final class SlotScan {
                     .with("alive", alive)
                     .with("replicas", owners);
         }
+        if (quorum.n == 1 && firstOwnerIsDamaged) {
+            return Failure.of(Failure.Kind.RECORD_CORRUPT)
+                    .with("nodes", owners)
+                    .with("cause", "the scan would miss keys that have no other replica");
+        }
         return overloaded
                 ? Failure.of(Failure.Kind.OVERLOADED)
                         .with("cause", "the replicas " + owners + " are too busy for a scan")
@@ -119,6 +125,8 @@ final class SlotScan {
             pages.put(owner, page);
         } else {
             counted.remove(owner);
+            firstOwnerIsDamaged |=
+                    reply != null && reply.refusal() == PeerReply.Refusal.CORRUPT && owner.equals(row.get(0));
             overloaded |= reply != null && reply.refusal() == PeerReply.Refusal.OVERLOADED;
             if (reply != null && reply.refusal() == PeerReply.Refusal.STALE_RING && !owner.equals(node.self())) {
                 local.whole().fetchRing(owner, () -> {});

@@ -57,6 +57,10 @@ public final class LostKeys implements SoleCopies {
             return buckets.contains(bucket.name()) || records > 0 && bucket.n() == 1;
         }
 
+        public boolean isEmpty() {
+            return slots == 0 && records == 0;
+        }
+
         /** That of a node, from those of its shards. */
         public static LossReport sum(List<LossReport> shards) {
             return new LossReport(

@@ -143,13 +143,17 @@ public final class ScanPages {
                 && slot == ownership.slot(request.last())
                 && ownership.owns(slot)
                 && !local.recovering().mayLackAny(slot)
-                && !local.lost().affects(request.bucketId(), new HashRange(request.first(), request.last()))
                 && local.moving().proxyOf(slot) == null;
         if (!complete) {
             answer.accept(new PeerReply.Refused(
                     request.rowEpoch() < rowEpoch ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY));
+            return true;
         }
-        return !complete;
+        boolean lost = local.lost().affects(request.bucketId(), new HashRange(request.first(), request.last()));
+        if (lost) {
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
+        }
+        return lost;
     }
 
     private PeerReply matching(PeerRequest.ScanPage request, Storage.Page page) {

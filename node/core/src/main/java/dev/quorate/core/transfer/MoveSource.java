@@ -531,7 +531,8 @@ final class MoveSource {
                 now == null ? 0 : now.keysLeft(),
                 now == null ? -1 : now.millisLeft(),
                 phase == MovePhase.WAITING && local.lost().affects(slot())
-                        ? "a damaged block held the only copy of keys: see kvctl repair status"
+                        ? "a damaged block held the only copy of keys: the slot moves after 'kvctl repair accept-loss "
+                                + move.from() + "'"
                         : problem);
     }
 

@@ -553,7 +553,8 @@ public final class StatusMapping {
                         Code.DATA_LOSS,
                         "Every replica that answered holds a damaged record" + d.in(" (", "nodes", ")")
                                 + d.in(" (", "node", ")") + d.in(": ", "cause", "")
-                                + ". If a retry fails too, 'kvctl repair status' says whether the only copy is lost.");
+                                + ". If a retry fails too, 'kvctl repair status' says whether the only copy is lost."
+                                + " Lost keys fail until 'kvctl repair accept-loss NODE' gives them up.");
             case DEADLINE ->
                 new Form(
                         Code.DEADLINE_EXCEEDED,

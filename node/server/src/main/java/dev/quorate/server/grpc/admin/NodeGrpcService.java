@@ -1,15 +1,14 @@
 package dev.quorate.server.grpc.admin;
 
-import java.util.List;
-import dev.quorate.core.lifecycle.WaitingRecords;
-import dev.quorate.core.lifecycle.Collector;
-import dev.quorate.core.Shard;
-import dev.quorate.server.grpc.monitoring.VotingProblem;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
+import dev.quorate.core.Shard;
 import dev.quorate.core.antientropy.RepairStatus;
+import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.lifecycle.WaitingRecords;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.replica.LostKeys.LossReport;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Clock;
@@ -30,13 +29,16 @@ import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.monitoring.ClockMessages;
 import dev.quorate.server.grpc.monitoring.LoopFitness;
+import dev.quorate.server.grpc.monitoring.VotingProblem;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.lmdb.StorageStats;
 import dev.quorate.server.lmdb.StorageStats.CompactionProgress;
 import dev.quorate.server.lmdb.StorageStats.ConversionProgress;
 import dev.quorate.server.lmdb.StorageStats.FileUsage;
 import dev.quorate.server.metrics.NodeMetrics;
+import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -82,14 +84,19 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> observer) {
         core.ask(
-                shard -> shard.antiEntropy().status(),
-                repairs -> core.ask(
-                        LoopFitness::of,
-                        fitness -> metrics.refresh(() ->
-                                Answers.send(observer, status(RepairStatus.sum(repairs), LoopFitness.sum(fitness))))));
+                shard -> new LoopStatus(
+                        shard.antiEntropy().status(),
+                        LoopFitness.of(shard),
+                        shard.replica().lost().report()),
+                loops -> metrics.refresh(() -> Answers.send(observer, status(loops))));
     }
 
-    private GetNodeStatusResponse status(RepairStatus repair, NodeFitness fitness) {
+    private record LoopStatus(RepairStatus repair, LoopFitness fitness, LossReport loss) {}
+
+    private GetNodeStatusResponse status(List<LoopStatus> loops) {
+        RepairStatus repair = RepairStatus.sum(loops.stream().map(LoopStatus::repair).toList());
+        NodeFitness fitness = LoopFitness.sum(loops.stream().map(LoopStatus::fitness).toList());
+        LossReport loss = LossReport.sum(loops.stream().map(LoopStatus::loss).toList());
         StorageStats stored = storage.stats();
         long upNanos = clock.nanos() - startedNanos;
         // The node serves, but leaves reads of some slots to their other owners.
@@ -113,12 +120,26 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setMonitoringAddress(monitoringAddress)
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());
+        if (!loss.isEmpty()) {
+            response.addStorageWarnings(words(loss));
+        }
         addStorage(response, stored);
         VotingProblem.of(core.whole().topology()).ifPresent(problem -> response.setVotingProblem(problem.withNextStep()));
         if (recovering) {
             response.setRecovery(recovery(repair));
         }
         return response.build();
+    }
+
+    /** kvctl recognises this warning by the command that it names. */
+    private String words(LossReport loss) {
+        String keys = loss.slots() == 0
+                ? "keys are lost (damaged records: " + loss.records() + ")"
+                : "keys of " + (loss.buckets().size() == 1 ? "bucket " : "the buckets ")
+                        + String.join(", ", loss.buckets()) + " may be lost (damaged slots: " + loss.slots() + ")";
+        return keys + ", and no other replica has them. Their reads fail, and so do scans, exports and backups; their"
+                + " slots do not move. Next: 'kvctl repair accept-loss " + node
+                + "', and then bring them back from a backup";
     }
 
     private static void addStorage(GetNodeStatusResponse.Builder response, StorageStats stored) {
@@ -169,7 +190,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void getNodeMetrics(GetNodeMetricsRequest request, StreamObserver<GetNodeMetricsResponse> observer) {
-        var unused = metricsText.get().whenComplete((text, thrown) -> {
+        NettyEventLoop.escalateErrorOf(metricsText.get().whenComplete((text, thrown) -> {
             if (text == null) {
                 Failure failure = Failure.of(Failure.Kind.OVERLOADED)
                         .with("node", node)
@@ -179,7 +200,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             }
             var answer = GetNodeMetricsResponse.newBuilder().setText(text);
             Answers.send(observer, answer.build());
-        });
+        }));
     }
 
     @Override
