@@ -2,12 +2,12 @@ package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.proto.admin.v1.WaitCause;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.StorageProgress;
+import dev.quorate.proto.admin.v1.WaitCause;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

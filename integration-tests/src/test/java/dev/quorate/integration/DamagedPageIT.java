@@ -44,7 +44,7 @@ class DamagedPageIT {
             SeededNode node = cluster.nodes.get(1);
             await().atMost(SeededCluster.PATIENCE).untilAsserted(() -> cluster.succeeds(sound, FILL + " --w 3"));
             node.shutDown();
-            RecordFiles.zeroPagesWith(node.data(), LOST);
+            RecordFiles.zeroPagesOfRunsWith(node.data(), LOST);
             cluster.start(node);
             cluster.awaitHealthy();
 
@@ -95,7 +95,7 @@ class DamagedPageIT {
             cluster.succeeds(node, watch);
             assertThat(cluster.succeeds(node, "repair accept-loss n1")).contains("no lost keys");
             node.shutDown();
-            RecordFiles.zeroPagesWith(node.data(), LOST);
+            RecordFiles.zeroPagesOfRunsWith(node.data(), LOST);
             cluster.start(node);
             cluster.awaitHealthy();
 
@@ -106,7 +106,11 @@ class DamagedPageIT {
             cluster.start(node);
             cluster.awaitHealthy();
             assertIsDamaged(cluster, node);
-            assertThat(cluster.kvctl(node, "--timeout 3s scan").exitCode()).isNotZero();
+            Ended scan = cluster.kvctl(node, "scan");
+            assertThat(scan.exitCode()).isNotZero();
+            assertThat(scan.said()).contains("kvctl repair accept-loss");
+            assertThat(cluster.kvctl(node, "cluster status").said())
+                    .contains("lost keys, see below", "kvctl repair accept-loss n1");
             Ended status = cluster.kvctl(node, "repair status");
             assertThat(status.exitCode()).isEqualTo(5);
             assertThat(status.said()).contains("of bucket default", "kvctl repair accept-loss n1");
@@ -121,7 +125,25 @@ class DamagedPageIT {
             assertThat(cluster.kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
             assertThat(cluster.succeeds(node, "scan").lines()).hasSizeGreaterThan(KEYS * 3 / 4);
             cluster.succeeds(node, "put unlucky again --if-absent");
+            endsAtAnUnreadablePageAndIsSalvaged(cluster, node);
         }
+    }
+
+    /** A file that is shortened under its map stands for a bad sector: the system signals both alike. */
+    private static void endsAtAnUnreadablePageAndIsSalvaged(SeededCluster cluster, SeededNode node) throws Exception {
+        cluster.succeeds(node, "node compact");
+        RecordFiles.shortenRuns(node.data());
+        cluster.kvctl(node, "--timeout 3s get unlucky");
+        node.awaitLine("cannot deliver a page");
+        assertThat(node.awaitEnd()).isOne();
+
+        cluster.start(node, "--salvage");
+        cluster.awaitHealthy();
+        assertIsDamaged(cluster, node);
+        await().atMost(SeededCluster.PATIENCE).untilAsserted(() -> {
+            cluster.succeeds(node, "repair accept-loss n1 --yes");
+            assertThat(cluster.kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
+        });
     }
 
     private static void assertIsDamaged(SeededCluster cluster, SeededNode node) {

@@ -25,9 +25,31 @@ final class RecordFiles {
         }
     }
 
+    private static List<Path> runs(Path data) throws IOException {
+        return of(data).stream().filter(file -> file.toString().endsWith(".run")).toList();
+    }
+
+    static void shortenRuns(Path data) throws IOException {
+        assertThat(runs(data)).isNotEmpty();
+        for (Path file : runs(data)) {
+            try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+                content.setLength(PAGE_BYTES);
+            }
+        }
+    }
+
+    /** Fails unless a run has the value. */
+    static void zeroPagesOfRunsWith(Path data, String value) throws IOException {
+        zeroPagesWith(runs(data), value);
+    }
+
     static void zeroPagesWith(Path data, String value) throws IOException {
+        zeroPagesWith(of(data), value);
+    }
+
+    private static void zeroPagesWith(List<Path> files, String value) throws IOException {
         int zeroed = 0;
-        for (Path file : of(data)) {
+        for (Path file : files) {
             try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
                 byte[] page = new byte[PAGE_BYTES];
                 while (content.read(page) == PAGE_BYTES) {

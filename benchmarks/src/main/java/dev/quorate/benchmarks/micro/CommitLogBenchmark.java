@@ -95,9 +95,7 @@ public class CommitLogBenchmark {
         CommitLog.Recovery recovery = CommitLog.recover(
                 new DiskLogFiles(directory),
                 LIMITS,
-                0,
-                false,
-                false,
+                CommitLog.FormerRun.NONE,
                 () -> upkeep.execute(this::prepareSegments),
                 (lsn, batch) -> {});
         CommitLog started = recovery.start(1, (what, cause) -> fail(cause));

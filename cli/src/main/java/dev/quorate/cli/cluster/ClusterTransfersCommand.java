@@ -1,7 +1,5 @@
 package dev.quorate.cli.cluster;
 
-import java.util.stream.Collectors;
-import java.util.List;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -12,6 +10,8 @@ import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.ListTransfersResponse.Transfer;
 import dev.quorate.proto.admin.v1.Move;
+import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,6 +1,5 @@
 package dev.quorate.cli.cluster;
 
-import java.util.Optional;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Quantities;
@@ -9,6 +8,7 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.StorageProgress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The storage of one node, as every status shows it. A node of a release below level 7 reports its data, but not its disk in use. */
 public record StorageReport(GetNodeStatusResponse status) {

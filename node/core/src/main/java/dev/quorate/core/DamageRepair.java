@@ -4,7 +4,9 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashSpans;
+import dev.quorate.core.storage.Table;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -18,6 +20,7 @@ final class DamageRepair {
     private final NodeContext node;
     private final Shards shards;
     private final Metrics.Counter erased;
+    private final Metrics.Counter rebuilt;
     private boolean underWay;
     private int attemptsInVain;
 
@@ -26,11 +29,20 @@ final class DamageRepair {
         this.shards = shards;
         this.erased = node.metrics()
                 .counter("spans_erased_total", "Spans of damaged blocks erased, to be fetched from other replicas");
+        this.rebuilt = node.metrics().counter("tables_rebuilt_total", "Damaged tables rebuilt at the start");
         node.metrics()
                 .gauge(
                         "spans_damaged",
                         "Spans of damaged blocks that are not erased yet",
                         () -> found().ranges().size());
+    }
+
+    /** All shards have durably filled these tables again, so the next start need not. */
+    void rebuilt(Set<Table> tables) {
+        if (!tables.isEmpty()) {
+            rebuilt.add(tables.size());
+            node.storage().tablesRebuilt();
+        }
     }
 
     /** Call once the shards serve. */

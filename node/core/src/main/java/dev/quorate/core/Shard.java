@@ -1,7 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.lifecycle.WaitingSurvey;
-import dev.quorate.core.lifecycle.WaitingRecords;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.ChangeCoordinator;
 import dev.quorate.core.coordination.Coordinator;
@@ -12,6 +10,8 @@ import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.hints.HintDelivery;
 import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.lifecycle.FeedUpkeep;
+import dev.quorate.core.lifecycle.WaitingRecords;
+import dev.quorate.core.lifecycle.WaitingSurvey;
 import dev.quorate.core.link.LinkReceiver;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.Bytes;
@@ -49,11 +49,13 @@ import dev.quorate.core.storage.HybridClockMark;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CursorToken;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -158,8 +160,8 @@ public final class Shard {
     }
 
     /** Reads the stored state. Call when the stored ring is known. */
-    CompletionStage<Void> recall() {
-        return clockMark.load().thenCompose(done -> replica.load()).thenCompose(done -> transfers.load());
+    CompletionStage<Void> recall(Set<Table> lostTables) {
+        return clockMark.load().thenCompose(done -> replica.load(lostTables)).thenCompose(done -> transfers.load());
     }
 
     void serve() {

@@ -26,6 +26,7 @@ import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashSpans;
 import dev.quorate.core.storage.ShardEntries;
+import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.core.topology.PlanScope;
@@ -36,6 +37,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -168,6 +170,7 @@ public final class WholeNode implements NodeServices {
     }
 
     CompletionStage<Void> recall(boolean oldCopy) {
+        Set<Table> lostTables = node.storage().lostTables();
         return topology.load()
                 .thenRun(() -> {
                     if (oldCopy) {
@@ -178,7 +181,8 @@ public final class WholeNode implements NodeServices {
                 .thenCompose(done ->
                         ShardEntries.divide(node.storage(), node.loop(), node.ring(), shards.ranges(), Shard::divide))
                 .thenRun(this::publishFacts)
-                .thenCompose(done -> shards.call(Shard::recall))
+                .thenCompose(done -> shards.call(shard -> shard.recall(lostTables)))
+                .thenRun(() -> damage.rebuilt(lostTables))
                 .thenCompose(done -> oldCopy ? recoverOldCopy() : CompletableFuture.completedFuture(null))
                 .thenCompose(done -> {
                     shards.ask(shard -> shard.replica().holdsRecords(), holding -> {

@@ -4,6 +4,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
@@ -17,6 +18,7 @@ import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.Tally;
 import dev.quorate.core.version.VersionedObject;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one shard writes to its change log: changes, copies and expiries (changes.md X1, X5 and X7). Confined to the event loop. */
@@ -221,6 +223,20 @@ public final class ChangeLog {
     public void recoverOldCopy() {
         if (table.logId() != 0) {
             drawId();
+        }
+    }
+
+    /** Storage has dropped the log. Every position that a consumer can hold counts as trimmed, so its cursor expires instead of skipping changes. */
+    void expireCursors(WriteBatch batch) {
+        List<Integer> bucketIds = local.keyspace().buckets().stream()
+                .filter(bucket -> bucket.feed().isOn())
+                .map(Bucket::id)
+                .toList();
+        if (!bucketIds.isEmpty()) {
+            // The clock has started at its stored mark, which no page of a former process has passed.
+            clock.startAt(clock.last() + 1);
+            local.clockMark().coverIn(batch);
+            table.lostUpTo(batch, bucketIds, clock.last());
         }
     }
 

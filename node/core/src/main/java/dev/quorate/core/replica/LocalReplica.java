@@ -18,6 +18,7 @@ import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ReplicaTable;
+import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
@@ -26,6 +27,7 @@ import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
@@ -110,14 +112,15 @@ public final class LocalReplica {
         records.consult(lost);
     }
 
-    /** Reads what a former process has stored. */
-    public CompletionStage<Void> load() {
+    /** Reads what a former process has stored, and rebuilds the tables that storage has lost. */
+    public CompletionStage<Void> load(Set<Table> lostTables) {
         return records.hints()
                 .load()
                 .thenCompose(done -> changes.table().load())
                 .thenCompose(done -> tree.load())
                 .thenCompose(done -> rebuild.load())
                 .thenCompose(done -> lost.load())
+                .thenCompose(done -> new TableRebuild(this, lostTables).run())
                 .thenCompose(done -> recovering.load())
                 .thenCompose(found -> found == RecoveringSlots.DiskState.WITHOUT_LEAVES
                         ? rebuild.rebuildAll().thenCompose(done -> recovering.leavesComplete())

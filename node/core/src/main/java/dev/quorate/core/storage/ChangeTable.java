@@ -175,6 +175,13 @@ public final class ChangeTable {
         page.damaged().forEach(at -> remove(batch, bucketId, at, ENTRY_BYTES));
     }
 
+    /** Storage has dropped the entries of these buckets, none of which was later than the stamp. */
+    public void lostUpTo(WriteBatch batch, List<Integer> bucketIds, long stamp) {
+        bucketIds.forEach(bucketId -> trimmed.merge(bucketId, stamp, Math::max));
+        bytes = 0;
+        saveTrimmed(batch);
+    }
+
     /** No cursor that could have needed the removed entries is valid any more. The batch needs {@link #saveTrimmed} too. */
     public void forgetTrimming(int bucketId) {
         trimmed.replace(bucketId, 0L);

@@ -70,8 +70,11 @@ public final class HintTable {
         metrics.gauge("hint_bytes", "Bytes of undelivered hints", () -> bytes);
     }
 
-    /** Counts the hints that a former process has stored. */
+    /** Counts the stored hints, in place of any earlier count. Nothing may change them meanwhile. */
     public CompletionStage<Void> load() {
+        backlogs.clear();
+        keys = 0;
+        bytes = 0;
         return new WholeTable(storage, loop, Table.HINTS, LOADED_AT_ONCE, entry -> {
                     ByteBuffer value = ByteBuffer.wrap(entry.value().unsafeArray());
                     add(ownerIn(entry.key()), value.getLong(), value.getInt());
@@ -126,6 +129,13 @@ public final class HintTable {
     public CompletionStage<Storage.Durable> forget(NodeId owner, KeyHash hash) {
         subtract(owner, 0);
         return storage.commit(new WriteBatch().andDelete(Table.HINTS, entryKey(owner, hash)));
+    }
+
+    /** Adds the entries of a stored record, whether the index has them or not. Call {@link #load} afterwards, since they are not counted. */
+    public void restore(WriteBatch batch, KeyHash hash, StoredRecord record) {
+        for (Hint hint : record.hints()) {
+            batch.andPut(Table.HINTS, entryKey(hint.owner(), hash), entryValue(hint, record));
+        }
     }
 
     /** Adds the change of the index to the batch that changes a record. */

@@ -192,7 +192,8 @@ public final class LeafRebuild {
                 .thenCompose(scanned -> correctAll(found));
     }
 
-    private CompletionStage<Void> correctAll(LeafSums found) {
+    /** Makes the leaves equal to these sums. No record may change between their count and this call. */
+    public CompletionStage<Void> correctAll(LeafSums found) {
         List<LeafDelta> deltas = new ArrayList<>();
         for (int leaf = 0; leaf < LeafSums.LEAVES; leaf++) {
             long xor = found.xor(leaf) ^ tree.xor(leaf);

@@ -94,6 +94,17 @@ public interface Storage {
         return StorageDamage.NONE;
     }
 
+    /**
+     * The tables whose entries storage has dropped at a start, because their pages were damaged. They are never {@link Table#DATA} or {@link Table#META}.
+     * Each start names them again until {@link #tablesRebuilt} has taken effect. Only the first loop calls these two.
+     */
+    default Set<Table> lostTables() {
+        return Set.of();
+    }
+
+    /** Call when the entries that replace the lost ones are durable. */
+    default void tablesRebuilt() {}
+
     /** How much the node stores, and how much it could. */
     default Space space() {
         return new Space(0, 0);

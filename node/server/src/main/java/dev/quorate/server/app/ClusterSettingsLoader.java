@@ -131,7 +131,9 @@ final class ClusterSettingsLoader {
                         + ". If this is the only node, or the other nodes use dictionary "
                         + ZstdDictionary.id(kept.get())
                         + " too, configure it again: " + file.toAbsolutePath()
-                        + " is a copy; for another dictionary, use another bucket. If they do not, this node was"
+                        + " is a copy; for another dictionary, use another bucket. If the configuration has not"
+                        + " changed, that copy is damaged: delete it, and start the node again. If the others use another"
+                        + " dictionary, this node was"
                         + " started with a wrong file before: " + DamageAdvice.START_EMPTY);
             }
         }

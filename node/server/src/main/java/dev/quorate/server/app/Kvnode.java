@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.certificates.PemException;
+import dev.quorate.core.runtime.Watched;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.ConfigText;
@@ -14,6 +15,7 @@ import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.LogSetup;
 import dev.quorate.server.system.NativeHeap;
 import dev.quorate.server.system.RecoverFile;
+import dev.quorate.server.system.SalvageFile;
 import dev.quorate.server.tls.TransportSecurity;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -129,6 +131,7 @@ public final class Kvnode extends CommandBase {
     /** Returns when the process is to stop. */
     private static int run(NodeSettings settings, PrintWriter out) throws Exception {
         LogSetup.nodeIs(settings.label(), settings.logLevel().name());
+        Thread.setDefaultUncaughtExceptionHandler(Kvnode::threadEnded);
         NodeProcess node = NodeProcess.start(
                 settings,
                 Kvnode::die,
@@ -166,6 +169,14 @@ public final class Kvnode extends CommandBase {
         }
     }
 
+    /** After an error of the JVM itself, the node would go on without that thread's work. */
+    private static void threadEnded(Thread thread, Throwable cause) {
+        if (Watched.errorIn(cause) instanceof VirtualMachineError) {
+            die("thread " + thread.getName() + " has ended", cause);
+        }
+        LoggerFactory.getLogger(Kvnode.class).error("thread {} has ended because of a defect", thread.getName(), cause);
+    }
+
     /** Ends the process without an orderly stop: its state may be wrong, and recovery needs only what is on disk. */
     private static void die(String what, Throwable cause) {
         if (cause instanceof CorruptStorageException) {
@@ -194,6 +205,9 @@ public final class Kvnode extends CommandBase {
             NodeSettings settings = options.settings(stderr());
             if (options.recover) {
                 new RecoverFile(settings.storage().directory()).create();
+            }
+            if (options.salvage) {
+                new SalvageFile(settings.storage().directory()).create();
             }
             return run(settings, stdout());
         }

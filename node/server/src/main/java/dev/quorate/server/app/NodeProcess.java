@@ -37,6 +37,7 @@ import dev.quorate.server.grpc.join.FoundingGrpcService;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.lmdb.FormerData;
 import dev.quorate.server.lmdb.LmdbStorage;
+import dev.quorate.server.lmdb.UnreadablePages;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
@@ -47,6 +48,7 @@ import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.LogSetup;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.RecoverFile;
+import dev.quorate.server.system.SalvageFile;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.BindableService;
 import io.grpc.Server;
@@ -77,6 +79,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
+    private static final Duration REBUILD_LIMIT = Duration.ofDays(2);
     private static final Duration LOOP_LIMIT = Duration.ofMinutes(1);
     private static final Duration RING_PATIENCE = Duration.ofSeconds(3);
     private static final Duration PEERS_LIMIT = Duration.ofSeconds(3);
@@ -132,11 +135,11 @@ public final class NodeProcess implements AutoCloseable {
             NodeSettings settings, LifecycleConfig lifecycle, FatalErrors fatal, Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
         LmdbStorage.loadLibrary(settings.storage().directory());
+        Path directory = settings.storage().directory();
         NettyEventLoop loop = new NettyEventLoop(
                 "node-" + settings.label(),
-                thrown -> fatal.stopProcess("a task of the event loop threw an exception", thrown));
+                thrown -> fatal.stopProcess("a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
         try {
-            Path directory = settings.storage().directory();
             FormerData.complete(directory);
             FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
             return new NodeProcess(settings, lifecycle, loop, fatal, named);
@@ -221,13 +224,16 @@ public final class NodeProcess implements AutoCloseable {
 
             RecoverFile recover = new RecoverFile(settings.storage().directory());
             boolean oldCopy = recover.exists();
-            await("load its state", oldCopy ? core::recallOldCopy : core::recall);
+            // Rebuilding a table reads all records, which takes as long as their size demands.
+            Duration loadLimit = storage.lostTables().isEmpty() ? START_LIMIT : REBUILD_LIMIT;
+            await("load its state", loadLimit, oldCopy ? core::recallOldCopy : core::recall);
             forOneLoop = core::forOneLoop;
             if (oldCopy) {
                 recover.consume(onLoop(core.whole().ring()::table).width());
                 LOG.info(
                         "this node starts from an older copy, and answers no reads of a slot until it has compared it with the other owners");
             }
+            new SalvageFile(settings.storage().directory()).consume();
             runOnLoop(() -> access.nodeIs(self, core.whole().topology()));
             runOnLoop(network::followOwnRing);
             runOnLoop(() ->
@@ -411,14 +417,19 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private void await(String what, Supplier<CompletionStage<Void>> step) throws IOException, InterruptedException {
+        await(what, START_LIMIT, step);
+    }
+
+    private void await(String what, Duration limit, Supplier<CompletionStage<Void>> step)
+            throws IOException, InterruptedException {
         CompletableFuture<CompletionStage<Void>> begun = new CompletableFuture<>();
         loop.execute(() -> begun.complete(step.get()));
         try {
-            begun.thenCompose(ready -> ready).get(START_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            begun.thenCompose(ready -> ready).get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             throw new IOException("the node cannot " + what + ": " + failed.getCause(), failed.getCause());
         } catch (TimeoutException slow) {
-            throw new IOException("the node did not " + what + " within " + START_LIMIT, slow);
+            throw new IOException("the node did not " + what + " within " + limit, slow);
         }
     }
 

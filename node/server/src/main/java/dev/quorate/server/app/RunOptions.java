@@ -52,6 +52,12 @@ final class RunOptions {
                     "The data directory is an older copy, such as a snapshot: answer no reads from it until it has caught up with the other replicas.")
     boolean recover;
 
+    @Option(
+            names = "--salvage",
+            description =
+                    "Files of the data directory are damaged: read all of them, give up what cannot be read, and fetch that from the other replicas.")
+    boolean salvage;
+
     private record Given(String option, String variable, String value) {}
 
     boolean isEmpty() {

@@ -1,9 +1,9 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.server.system.NettyEventLoop;
 import com.google.rpc.Status;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.LogRateLimits;
+import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;

@@ -3,6 +3,7 @@ package dev.quorate.server.lmdb;
 import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
+import dev.quorate.server.log.SyncedMark;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the free space and prepares segments of the log, on its own thread: every second, and soon after a call of {@link #soon}. It starts a second after
+ * Measures the free space, prepares segments of the log and moves its {@link SyncedMark}, on its own thread: every second, and soon after a call of {@link #soon}. It starts a second after
  * the storage was opened: until then the node needs the disk for other work, and the state at the opening is still right.
  */
 final class DiskWatcher {
@@ -22,6 +23,7 @@ final class DiskWatcher {
 
     private final DiskLogFiles logFiles;
     private final DiskSpace disk;
+    private final SyncedMark mark;
     private final FatalErrors fatalErrors;
     private volatile @Nullable Thread thread;
     private volatile boolean segmentFreed;
@@ -32,7 +34,8 @@ final class DiskWatcher {
     private @Nullable IOException noSegmentBecause;
     private long noSegmentSinceNanos;
 
-    DiskWatcher(DiskLogFiles logFiles, DiskSpace disk, FatalErrors fatalErrors) {
+    DiskWatcher(DiskLogFiles logFiles, DiskSpace disk, SyncedMark mark, FatalErrors fatalErrors) {
+        this.mark = mark;
         this.logFiles = logFiles;
         this.disk = disk;
         this.fatalErrors = fatalErrors;
@@ -41,7 +44,12 @@ final class DiskWatcher {
     /** @param onShortage runs after each look that found too little room */
     void start(LmdbTables tables, Reads reads, CommitLog log, Headroom room, Runnable onShortage) {
         logFiles.leaveFree(room::missingSpareBytes);
-        thread = Daemons.thread("quorate-upkeep", () -> repeat(() -> look(tables, reads, log, room, onShortage)));
+        long run = tables.lastStartId();
+        Runnable task = () -> {
+            look(tables, reads, log, room, onShortage);
+            mark.follow(run, log.syncedLsn());
+        };
+        thread = Daemons.thread("quorate-upkeep", () -> repeat(task));
         thread.start();
     }
 

@@ -1,8 +1,10 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.Table;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Map;
 import org.lmdbjava.Txn;
 
 /** The numbers that the storage keeps about itself, in the database {@code storage} of the main environment. */
@@ -11,7 +13,11 @@ enum Fact {
     CHECKPOINT("checkpoint", 0),
     /** Identifies the last start of the node. The frames of the log carry it in their field {@code run}. */
     START_ID("run", 0),
-    CLOSED_CLEANLY("closed-cleanly", 0);
+    CLOSED_CLEANLY("closed-cleanly", 0),
+    /** One bit, at its id, for each table that was dropped as damaged and is not rebuilt yet. */
+    LOST_TABLES("lost-tables", 0),
+    /** The {@link Manifest} writes it. It is listed here for the copy that {@link TableSums} keeps of each fact, in this order. */
+    RUN_COUNT("runs", -1);
 
     static final int FIRST_FORMAT = 1;
 
@@ -21,6 +27,18 @@ enum Fact {
     Fact(String key, long whenAbsent) {
         this.key = key;
         this.whenAbsent = whenAbsent;
+    }
+
+    static long bitOf(Table table) {
+        return 1L << table.id();
+    }
+
+    /** Among entries that were read without LMDB. */
+    long in(Map<Bytes, Bytes> facts) {
+        Bytes found = facts.get(Bytes.utf8(key));
+        return found == null || found.length() != Long.BYTES
+                ? whenAbsent
+                : found.asReadOnlyBuffer().getLong();
     }
 
     long get(MainEnvironment main, Txn<ByteBuffer> txn) {

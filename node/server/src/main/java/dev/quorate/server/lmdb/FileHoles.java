@@ -18,11 +18,6 @@ final class FileHoles implements AutoCloseable {
     private static final int WRITE_ONLY_CLOSE_ON_EXEC = 0x80001;
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int SEEK_HOLE = 4;
-    private static final int AT_FDCWD = -100;
-    private static final int STATX_BLOCKS = 0x400;
-    private static final int STATX_WORDS = 32;
-    private static final int BLOCKS_WORD = 6;
-    private static final int BLOCK_BYTES = 512;
 
     private static final @Nullable HoleCalls SYSTEM = bind();
 
@@ -33,8 +28,6 @@ final class FileHoles implements AutoCloseable {
         int fallocate(int descriptor, int mode, long offset, long length);
 
         long lseek(int descriptor, long offset, int whence);
-
-        int statx(int directory, String path, int flags, int mask, long[] result);
 
         int close(int descriptor);
     }
@@ -84,19 +77,6 @@ final class FileHoles implements AutoCloseable {
         } finally {
             Files.deleteIfExists(probe);
         }
-    }
-
-    /** What the file takes on the disk; its length where the system does not tell. */
-    static long allocatedBytes(Path file) throws IOException {
-        long[] result = new long[STATX_WORDS];
-        try {
-            if (SYSTEM != null && SYSTEM.statx(AT_FDCWD, file.toString(), 0, STATX_BLOCKS, result) == 0) {
-                return result[BLOCKS_WORD] * BLOCK_BYTES;
-            }
-        } catch (LinkageError oldLibrary) {
-            LOG.debug("statx is unavailable: {}", oldLibrary.toString());
-        }
-        return Files.size(file);
     }
 
     void punch(long offset, long bytes) throws IOException {

@@ -70,6 +70,8 @@ final class Flusher {
 
         record MarkSeveralLoops(CompletableFuture<Void> done) implements Task {}
 
+        record ForgetLostTables() implements Task {}
+
         record CloseCleanly(long lastLsn, List<TableMutation> changes) implements Task {}
     }
 
@@ -143,6 +145,11 @@ final class Flusher {
         return done;
     }
 
+    /** See {@link LmdbTables#forgetLostTables}. */
+    void forgetLostTables() {
+        queue.add(new Task.ForgetLostTables());
+    }
+
     /** After every table: stores the changes, and that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
     CompletionStage<Void> closeCleanly(long lastLsn, List<TableMutation> changes) {
         queue.add(new Task.CloseCleanly(lastLsn, changes));
@@ -171,6 +178,8 @@ final class Flusher {
                 } else if (task instanceof Task.MarkSeveralLoops mark) {
                     untilThereIsRoom(tables::markSeveralLoops);
                     mark.done().complete(null);
+                } else if (task instanceof Task.ForgetLostTables) {
+                    untilThereIsRoom(tables::forgetLostTables);
                 } else if (task instanceof Task.CloseCleanly last) {
                     untilThereIsRoom(() -> tables.commitClosedCleanly(last.changes(), last.lastLsn()));
                     closed.complete(null);

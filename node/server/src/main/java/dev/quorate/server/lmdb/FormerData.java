@@ -6,6 +6,7 @@ import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
 import dev.quorate.server.system.RecoverFile;
+import dev.quorate.server.system.SalvageFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ public final class FormerData {
     private static final String LEAVERS = "left-n[0-9]*";
 
     private static final String OWN_FILES =
-            "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + ","
+            "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + SalvageFile.NAME + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + ","
                     + JoinedFile.SETTINGS.fileName() + "," + JoinedFile.VOTES.fileName() + "}";
 
     private FormerData() {}

@@ -41,14 +41,14 @@ final class LmdbDamage {
                 finding);
     }
 
-    /** Returns the failure itself unless it comes from a damaged page. */
-    static Throwable explain(Path file, Throwable failure) {
+    /** The cause by which LMDB has reported a damaged page; null if there is none. */
+    static @Nullable Throwable findingIn(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (isDamage(cause)) {
-                return of(file, cause);
+                return cause;
             }
         }
-        return failure;
+        return null;
     }
 
     /** For a start. Other causes, such as too little address space, are no reason to give up the data. */
@@ -69,12 +69,12 @@ final class LmdbDamage {
     }
 
     /** Returns the handler, which the caller must keep while the environment is open; null if the library's file is unknown. */
-    static @Nullable AssertionHandler onAssertion(Env<?> env, Path file, Consumer<CorruptStorageException> stop) {
+    static @Nullable AssertionHandler onAssertion(Env<?> env, Consumer<Throwable> stop) {
         String library = System.getProperty("lmdbjava.native.lib");
         if (library == null) {
             return null;
         }
-        AssertionHandler handler = (failed, message) -> stop.accept(of(file, new IllegalStateException(message)));
+        AssertionHandler handler = (failed, message) -> stop.accept(new IllegalStateException(message));
         try {
             Method pointer = Env.class.getDeclaredMethod("pointer");
             pointer.setAccessible(true);

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks LMDB's data file before it is mapped. LMDB does not check it, and access to a page beyond the end of a truncated file is a SIGBUS, which ends
@@ -37,20 +38,41 @@ final class LmdbFile {
 
     private record Meta(long lastPage, long transaction, int pageBytes) {}
 
-    /** Returns if the file is absent, new or sound; throws {@link CorruptStorageException} otherwise. */
-    static void check(Path file) throws IOException {
-        if (!Files.exists(file) || Files.size(file) == 0) {
-            return;
-        }
+    static boolean isAbsentOrEmpty(Path file) throws IOException {
+        return !Files.exists(file) || Files.size(file) == 0;
+    }
+
+    /**
+     * What the meta pages say.
+     *
+     * @param truncation null if the file has all the pages in use
+     */
+    record FileHeader(int pageBytes, long lastPage, @Nullable CorruptStorageException truncation) {}
+
+    /** Throws {@link CorruptStorageException} unless both meta pages are sound. */
+    static FileHeader header(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             Meta first = meta(file, channel, 0);
             Meta second = meta(file, channel, first.pageBytes());
-            Meta newest = first.transaction() >= second.transaction() ? first : second;
-            long needed = (newest.lastPage() + 1) * newest.pageBytes();
-            if (channel.size() < needed) {
-                throw new CorruptStorageException(file + " is truncated: it has " + channel.size()
-                        + " bytes, and its transaction " + newest.transaction() + " uses " + needed + advice());
+            // Transactions take turns on the two pages. A wrong number would make LMDB go back to the older one.
+            boolean takeTurns = first.transaction() % 2 == 0
+                    && (Math.abs(first.transaction() - second.transaction()) == 1
+                            || (first.transaction() == 0 && second.transaction() == 0));
+            if (!takeTurns || first.pageBytes() != second.pageBytes()) {
+                throw new CorruptStorageException("a meta page of " + file + " is damaged: they have the transactions "
+                        + first.transaction() + " and " + second.transaction() + ", and pages of " + first.pageBytes()
+                        + " and " + second.pageBytes() + " bytes" + advice());
             }
+            Meta newest = first.transaction() >= second.transaction() ? first : second;
+            boolean truncated = Long.compareUnsigned(newest.lastPage(), channel.size() / newest.pageBytes()) >= 0;
+            return new FileHeader(
+                    newest.pageBytes(),
+                    newest.lastPage(),
+                    truncated
+                            ? new CorruptStorageException(file + " is truncated: it has " + channel.size()
+                                    + " bytes, and its transaction " + newest.transaction() + " uses "
+                                    + (newest.lastPage() + 1) * newest.pageBytes() + advice())
+                            : null);
         }
     }
 

@@ -211,6 +211,18 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         return shared.damagedRuns.on(loop);
     }
 
+    /** From any thread. */
+    @Override
+    public Set<Table> lostTables() {
+        return shared.lostTables;
+    }
+
+    @Override
+    public void tablesRebuilt() {
+        LOG.info("rebuilt the tables {} from the records", shared.lostTables);
+        shared.flusher.forgetLostTables();
+    }
+
     @Override
     public boolean hadSeveralLoops() {
         return hadSeveralLoops;

@@ -24,8 +24,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
@@ -44,7 +47,7 @@ import org.lmdbjava.Txn;
  */
 final class LmdbTables {
     /** Added to the format while META may have entries of several loops, so that releases with one loop refuse the data. */
-    private static final int SEVERAL_LOOPS = 1000;
+    static final int SEVERAL_LOOPS = 1000;
 
     static {
         NativeLibraries.prepare();
@@ -53,6 +56,7 @@ final class LmdbTables {
     private final Path file;
     private final long mapBytes;
     private final boolean readAhead;
+    private final Salvage salvage;
     private final OldTree oldTree;
     private final TableSizes sizes;
     private final NativeCalls calls = new NativeCalls();
@@ -71,13 +75,15 @@ final class LmdbTables {
 
     // Guarded by this.
     private Consumer<TableMutation> observer = change -> {};
-    private @Nullable Consumer<CorruptStorageException> onAssertion;
+    private @Nullable Consumer<Throwable> onAssertion;
     private final Manifest manifest;
     private final FileGrowth growth;
     private final SetAsidePages setAside;
     private final MutationWriter writer = new MutationWriter();
 
-    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk) throws IOException {
+    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk, Salvage salvage)
+            throws IOException {
+        this.salvage = salvage;
         this.file = directory.resolve(LmdbFile.NAME);
         this.mapBytes = mapBytes;
         this.roomErrors = new LackOfRoom(directory);
@@ -107,12 +113,17 @@ final class LmdbTables {
 
     static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk)
             throws IOException {
+        return open(directory, mapBytes, reads, disk, new Salvage(false));
+    }
+
+    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk, Salvage salvage)
+            throws IOException {
         Path file = directory.resolve(LmdbFile.NAME);
-        LmdbFile.check(file);
+        Map<Table, Long> sums = new DataFileRepair(file, mapBytes).prepare(salvage.isWanted());
         boolean readAhead = Reads.readAhead(reads, Files.exists(file) ? Files.size(file) : 0);
         LmdbTables tables;
         try {
-            tables = new LmdbTables(directory, mapBytes, readAhead, disk);
+            tables = new LmdbTables(directory, mapBytes, readAhead, disk, salvage);
         } catch (LmdbException failure) {
             String message = "LMDB cannot open " + file + ": ";
             @Nullable Exception full = DiskSpace.lackOfRoom(directory, failure);
@@ -121,6 +132,7 @@ final class LmdbTables {
             }
             throw LmdbDamage.cannotOpen(file, failure);
         }
+        tables.main.sums.beginWith(sums);
         DiskLogFiles.syncDirectory(directory);
         long format = tables.fact(Fact.FORMAT);
         tables.severalLoops = format > SEVERAL_LOOPS;
@@ -155,6 +167,10 @@ final class LmdbTables {
             return oldTree.open(info);
         }
         Path runFile = runs.file(info.id());
+        if (!runs.isInUse()) {
+            // Only the runs of the manifest are opened before then.
+            salvage.makeReadable(runFile, info);
+        }
         try {
             return RunFile.open(runFile, info);
         } catch (LmdbException failure) {
@@ -272,9 +288,9 @@ final class LmdbTables {
     }
 
     /** {@code stop} has to end the process, or LMDB aborts it. */
-    synchronized void onFailedAssertion(Consumer<CorruptStorageException> stop) {
+    synchronized void onFailedAssertion(Consumer<Throwable> stop) {
         onAssertion = stop;
-        assertionHandler = LmdbDamage.onAssertion(main.env, file, stop);
+        assertionHandler = LmdbDamage.onAssertion(main.env, stop);
     }
 
     /** The LSN up to which these tables hold every batch; 0 when new. */
@@ -290,6 +306,18 @@ final class LmdbTables {
     /** Whether the checkpoint covers all that was ever appended to the log. */
     boolean closedCleanly() {
         return fact(Fact.CLOSED_CLEANLY) != 0;
+    }
+
+    Set<Table> lostTables() {
+        long bits = fact(Fact.LOST_TABLES);
+        Set<Table> lost = EnumSet.allOf(Table.class);
+        lost.removeIf(table -> (bits & Fact.bitOf(table)) == 0);
+        return lost;
+    }
+
+    /** Call when the log has all entries that replace the lost ones. */
+    void forgetLostTables() throws IOException {
+        commit(List.of(), null, false, txn -> Fact.LOST_TABLES.put(main, txn, 0));
     }
 
     /** From now on the log may hold more than these tables. */
@@ -381,6 +409,7 @@ final class LmdbTables {
                 sizes.commitAndMeasure(main, txn);
             }
         } finally {
+            main.sums.rollBack();
             writes.exit();
         }
     }

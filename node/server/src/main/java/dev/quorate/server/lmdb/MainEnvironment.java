@@ -5,6 +5,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -25,6 +26,9 @@ import org.lmdbjava.Txn;
 
 /** One open {@code data.mdb}, with a database for each {@link Table} and one for the facts of the storage. Any thread may call. */
 final class MainEnvironment {
+    /** The name of the database with the facts. */
+    static final String FACTS = "storage";
+
     private static final int MAX_READERS = 512;
     private static final int FILE_MODE = 0b110_000_000;
     private static final EnvFlags[] READ_AHEAD = {EnvFlags.MDB_NOTLS};
@@ -32,6 +36,7 @@ final class MainEnvironment {
 
     final Env<ByteBuffer> env;
     final Dbi<ByteBuffer> facts;
+    final TableSums sums = new TableSums();
 
     private final @Nullable Object fileKey;
     private final Map<Table, Dbi<ByteBuffer>> databases = new EnumMap<>(Table.class);
@@ -53,7 +58,7 @@ final class MainEnvironment {
             for (Table table : Table.values()) {
                 databases.put(table, env.openDbi(nameOf(table), DbiFlags.MDB_CREATE));
             }
-            this.facts = env.openDbi("storage", DbiFlags.MDB_CREATE);
+            this.facts = env.openDbi(FACTS, DbiFlags.MDB_CREATE);
         } catch (IOException | RuntimeException failure) {
             env.close();
             throw failure;
@@ -96,6 +101,14 @@ final class MainEnvironment {
         txn.reset();
         reusedTransactions.add(txn);
         return txn;
+    }
+
+    /** For a copy that is to take the place of a file. LMDB does not write pages that it has freed again, and a file that lacks them would look truncated. */
+    void extendAndSync(Path file) throws IOException {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.setLength((env.info().lastPageNumber + 1) * env.stat().pageSize);
+            open.getFD().sync();
+        }
     }
 
     /** Call after the last read and write. */

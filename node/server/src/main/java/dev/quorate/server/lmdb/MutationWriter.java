@@ -18,9 +18,15 @@ final class MutationWriter {
         change.key().putInto(key.clear());
         key.flip();
         Bytes bytes = change.value();
+        boolean summed = main.sums.covers(change.table());
+        ByteBuffer present = summed || change.table().combining() ? database.get(txn, key) : null;
+        long formerShare = summed && present != null ? TableSums.of(change.key(), present) : 0;
         if (bytes != null && change.table().combining()) {
-            ByteBuffer present = database.get(txn, key);
             bytes = LeafDelta.combine(present == null ? null : Bytes.copyOf(present), bytes);
+        }
+        if (summed) {
+            long share = bytes == null ? 0 : TableSums.of(change.key(), ByteBuffer.wrap(bytes.unsafeArray()));
+            main.sums.add(change.table(), share - formerShare);
         }
         if (bytes == null) {
             database.delete(txn, key);

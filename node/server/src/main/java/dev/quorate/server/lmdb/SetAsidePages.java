@@ -13,7 +13,7 @@ import org.lmdbjava.Txn;
  */
 final class SetAsidePages {
     /** The last keys of their table, and the only ones whose values have pages of their own. */
-    private static final String SET_ASIDE_KEYS = "set-aside-%06d";
+    static final String KEY_PREFIX = "set-aside-";
 
     /** Left free whenever space is set aside: to use it takes a transaction, which copies a few pages itself. */
     private static final int LOOSE_PAGES = 32;
@@ -73,7 +73,7 @@ final class SetAsidePages {
     }
 
     private ByteBuffer setAsideKey(long number) {
-        Bytes.utf8(SET_ASIDE_KEYS.formatted(number)).putInto(key.clear());
+        Bytes.utf8(KEY_PREFIX + "%06d".formatted(number)).putInto(key.clear());
         return key.flip();
     }
 }

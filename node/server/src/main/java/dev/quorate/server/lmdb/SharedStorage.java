@@ -2,22 +2,31 @@ package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Check;
 import dev.quorate.core.storage.StorageFailedException;
+import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.lmdb.runs.DamagedRuns;
 import dev.quorate.server.lmdb.runs.MergePolicy;
 import dev.quorate.server.lmdb.runs.Merger;
 import dev.quorate.server.lmdb.runs.RunDisk;
+import dev.quorate.server.lmdb.runs.RunFolder;
 import dev.quorate.server.log.CommitLog;
+import dev.quorate.server.log.CommitLog.FormerRun;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.log.LogFiles;
+import dev.quorate.server.log.SyncedMark;
 import dev.quorate.server.system.DamageAdvice;
+import dev.quorate.server.system.IdentityFile;
+import dev.quorate.server.system.RecoverFile;
+import dev.quorate.server.system.SalvageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,6 +63,7 @@ final class SharedStorage {
     final Conversion conversion;
     final SpaceKeeper space;
     final DamagedRuns damagedRuns;
+    final Set<Table> lostTables;
     final Reads reads;
     final Checkpoints checkpoints;
     final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
@@ -82,13 +92,19 @@ final class SharedStorage {
         Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
         DiskLogFiles.syncDirectory(config.directory());
         this.replayed = new MemoryTables(config.memoryTableBytes());
-        this.diskWatcher = new DiskWatcher(realFiles, disk, this::fatal);
+        SyncedMark mark = new SyncedMark(lmdbDirectory);
+        this.diskWatcher = new DiskWatcher(realFiles, disk, mark, this::fatal);
+        requireDataFile(lmdbDirectory);
+        Salvage salvage = new Salvage(new SalvageFile(config.directory()).exists());
+        if (salvage.isWanted()) {
+            LOG.warn("the node reads all files in {}, and gives up what it cannot read", config.directory());
+        }
         LogFiles logFiles = logDisk.apply(realFiles);
         // The first segment of a new log takes the disk a while: meanwhile LMDB is loaded and opened.
         boolean isNew = logFiles.names().isEmpty() && !Files.exists(lmdbDirectory.resolve(LmdbFile.NAME));
         CompletableFuture<CommitLog.Recovery> newLog = isNew ? createLog(logFiles) : null;
         try {
-            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads(), runDisk);
+            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads(), runDisk, salvage);
         } catch (IOException | RuntimeException failure) {
             if (newLog != null) {
                 // Its writes must end before the directory is released.
@@ -97,7 +113,8 @@ final class SharedStorage {
             throw failure;
         }
         try {
-            tables.onFailedAssertion(damage -> fatalErrors.stopProcess("use of LMDB", damage));
+            tables.onFailedAssertion(finding -> fatalErrors.stopProcess("use of LMDB", withAdvice(finding)));
+            this.lostTables = lostTables(salvage);
             MergePolicy policy = MergePolicy.of(
                     replayed.tableBytes(),
                     Math.min(disk.totalBytes(), tables.mapBytes()),
@@ -113,9 +130,7 @@ final class SharedStorage {
             if (config.mapBytes() == 0) {
                 room.letMapFollowDisk();
             }
-            CommitLog.Recovery recovery = newLog == null
-                    ? recover(logFiles, tables.checkpoint(), tables.lastStartId() != 0, tables.closedCleanly())
-                    : result(newLog);
+            CommitLog.Recovery recovery = newLog == null ? recover(logFiles, mark, salvage) : result(newLog);
             if (recovery.lacksSegment()) {
                 // What LMDB takes over, the log can write over.
                 flushReplayed();
@@ -143,6 +158,7 @@ final class SharedStorage {
             this.space = new SpaceKeeper(this, this::fatal);
             space.start();
             flusher.start();
+            tables.runs().suspect(salvage.damagedRuns());
             merger.start();
             conversion.start();
             diskWatcher.start(tables, reads, log, room, () -> loops.forEach(LmdbStorage::roomIsShort));
@@ -152,17 +168,73 @@ final class SharedStorage {
         }
     }
 
-    private CommitLog.Recovery recover(LogFiles files, long checkpoint, boolean ranBefore, boolean closedCleanly)
-            throws IOException {
-        return CommitLog.recover(
-                files, config.logLimits(), checkpoint, ranBefore, closedCleanly, diskWatcher::soon, this::replay);
+    /** In place of a lost file, LMDB would create an empty one, and the node would answer as if it had never had a record. */
+    private void requireDataFile(Path lmdbDirectory) throws IOException {
+        Path file = lmdbDirectory.resolve(LmdbFile.NAME);
+        boolean wasUsed = Files.exists(config.directory().resolve(IdentityFile.NAME))
+                || Files.exists(lmdbDirectory.resolve(RunFolder.NAME));
+        if (wasUsed && LmdbFile.isAbsentOrEmpty(file)) {
+            throw new CorruptStorageException(file + " is missing or empty, although a node has used this directory."
+                    + " Next: if it was moved or is not mounted, put it back. Otherwise " + DamageAdvice.START_EMPTY);
+        }
+    }
+
+    private Set<Table> lostTables(Salvage salvage) {
+        Set<Table> lost = tables.lostTables();
+        if (salvage.hasDamagedValueFile()) {
+            // No run knows which of its references lead nowhere. Computing the leaves anew finds them all.
+            lost.add(Table.MERKLE);
+        }
+        if (!lost.isEmpty()) {
+            LOG.warn("the node reads all its records to rebuild the tables {}, and serves when that is done", lost);
+        }
+        return Collections.unmodifiableSet(lost);
+    }
+
+    private CommitLog.Recovery recover(LogFiles files, SyncedMark mark, Salvage salvage) throws IOException {
+        if (salvage.isWanted() && !tables.closedCleanly() && salvageLog(files, mark, salvage)) {
+            return recover(files, new FormerRun(tables.checkpoint(), false, false, 0));
+        }
+        return recover(files, formerRun(mark));
+    }
+
+    private FormerRun formerRun(SyncedMark mark) {
+        long lastRun = tables.lastStartId();
+        return new FormerRun(tables.checkpoint(), lastRun != 0, tables.closedCleanly(), mark.read(lastRun));
+    }
+
+    /**
+     * Stores what the log holds before its first damage. That is a state which the node once had, so it goes on as an older copy of itself (rules.md R10).
+     * Returns false if the log is sound, and stays.
+     */
+    private boolean salvageLog(LogFiles files, SyncedMark mark, Salvage salvage) throws IOException {
+        for (String name : files.names()) {
+            var unused = salvage.makeReadable(Path.of(files.location(), name), 0);
+        }
+        boolean damaged = CommitLog.replayUpToDamage(files, formerRun(mark), this::replay);
+        flushReplayed();
+        if (damaged) {
+            // First, because nothing shows the loss once the segments are gone.
+            new RecoverFile(config.directory()).declareOldCopy();
+            mark.delete();
+            CommitLog.deleteSegments(files);
+            LOG.error(
+                    "the commit log is damaged, and the node has given up the writes after LSN {}. It fetches them from the other replicas. Writes that"
+                            + " no other replica has are lost: their keys have earlier values, or are absent",
+                    tables.checkpoint());
+        }
+        return damaged;
+    }
+
+    private CommitLog.Recovery recover(LogFiles files, FormerRun former) throws IOException {
+        return CommitLog.recover(files, config.logLimits(), former, diskWatcher::soon, this::replay);
     }
 
     private CompletableFuture<CommitLog.Recovery> createLog(LogFiles files) {
         CompletableFuture<CommitLog.Recovery> created = new CompletableFuture<>();
         Runnable create = () -> {
             try {
-                created.complete(recover(files, 0, false, false));
+                created.complete(recover(files, FormerRun.NONE));
             } catch (IOException | RuntimeException | Error failure) {
                 created.completeExceptionally(failure);
             }
@@ -262,7 +334,7 @@ final class SharedStorage {
         if (!failed.compareAndSet(false, true)) {
             return;
         }
-        Throwable cause = LmdbDamage.explain(LmdbFile.in(config.directory()), thrown);
+        Throwable cause = explain(thrown);
         if (!(cause instanceof CorruptStorageException)) {
             LOG.error(
                     "the storage in {} has to stop: {} failed: {}. Next: check the disk, and start the node again. If the disk is broken, {}",
@@ -277,6 +349,17 @@ final class SharedStorage {
         } finally {
             fatalErrors.stopProcess(what, cause);
         }
+    }
+
+    private Throwable explain(Throwable thrown) {
+        Throwable finding = LmdbDamage.findingIn(thrown);
+        return finding == null ? UnreadablePages.explain(config.directory(), thrown) : withAdvice(finding);
+    }
+
+    /** A start repairs the file only if it holds no records. */
+    private CorruptStorageException withAdvice(Throwable finding) {
+        Path file = LmdbFile.in(config.directory());
+        return tables.isTreeEmpty() ? DataFileRepair.askOfNextStart(file, finding) : LmdbDamage.of(file, finding);
     }
 
     private long mapBytes() throws IOException {

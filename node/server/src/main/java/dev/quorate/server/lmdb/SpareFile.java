@@ -1,5 +1,6 @@
 package dev.quorate.server.lmdb;
 
+import dev.quorate.server.system.DiskBlocks;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -8,6 +9,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.ThreadLocalRandom;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Platform;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A file that only takes space. A deletion needs a flush and a merge before it frees anything, and on a full disk they get the room of this file. Its
@@ -15,6 +18,8 @@ import jnr.ffi.Platform;
  */
 final class SpareFile {
     static final String NAME = "spare";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SpareFile.class);
 
     /** A smaller file is written, which is quicker than binding the C library. */
     private static final long LEAST_PREALLOCATED_BYTES = 2 << 20;
@@ -40,6 +45,7 @@ final class SpareFile {
     private volatile long bytes;
 
     // Guarded by this.
+    private boolean looked;
     private boolean canPreallocate = System.getProperty("os.name").equals("Linux");
 
     SpareFile(Path dataDirectory) {
@@ -51,9 +57,23 @@ final class SpareFile {
         return bytes;
     }
 
-    /** Notices if an operator has deleted the file. */
+    /** Notices if an operator has deleted the file. The first call deletes one with holes, as a copy may leave it, so that it is made anew. */
     synchronized void measure() {
+        if (!looked) {
+            looked = true;
+            deleteIfSparse();
+        }
         bytes = file.toFile().length();
+    }
+
+    private void deleteIfSparse() {
+        try {
+            if (Files.exists(file) && DiskBlocks.allocatedBytes(file) < Files.size(file)) {
+                Files.delete(file);
+            }
+        } catch (IOException failure) {
+            LOG.warn("cannot check that {} holds room for deletes on a full disk: {}", file, failure.toString());
+        }
     }
 
     /** @throws IOException if there is no room; then the file keeps its size */
@@ -91,11 +111,16 @@ final class SpareFile {
                 return false;
             }
             try {
-                return calls.fallocate(descriptor, 0, bytes, wantedBytes - bytes) == 0;
+                if (calls.fallocate(descriptor, 0, bytes, wantedBytes - bytes) != 0) {
+                    return false;
+                }
+                // ZFS accepts the call, and reserves nothing.
+                canPreallocate = DiskBlocks.allocatedBytes(file) >= wantedBytes;
+                return canPreallocate;
             } finally {
                 calls.close(descriptor);
             }
-        } catch (LinkageError unavailable) {
+        } catch (IOException | LinkageError unavailable) {
             canPreallocate = false;
             return false;
         }

@@ -1,6 +1,7 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.storage.Table;
+import dev.quorate.server.system.DiskBlocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class TableSizes {
         long used = treeBytes(main, txn);
         long setAside = setAsideBytes(main, txn);
         long records = oldTreeBytes(main, txn);
-        txn.commit();
+        main.sums.commit(main, txn);
         oldTreeBytes = records;
         treeBytes = used;
         setAsideBytes = setAside;
@@ -55,7 +56,7 @@ final class TableSizes {
     /** That much of the old tree no longer counts as data. */
     void accountForConversion(Path file, long bytes) throws IOException {
         convertedBytes = bytes;
-        holeBytes = Math.max(0, extentBytes - FileHoles.allocatedBytes(file));
+        holeBytes = Math.max(0, extentBytes - DiskBlocks.allocatedBytes(file));
     }
 
     int pageBytes() {

@@ -7,7 +7,6 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.lmdb.runs.Pace;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,14 +183,10 @@ final class TablesCopy {
                 long copied = copy.database(table).stat(to).entries;
                 Check.state(copied == wanted, "the copy of table %s has %d of %d entries", table, copied, wanted);
             }
-            to.commit();
+            copy.sums.beginWith(source.sums.known());
+            copy.sums.commit(copy, to);
         }
-        // LMDB does not write pages that it has freed again, and a file that lacks them would look truncated.
-        try (RandomAccessFile file =
-                new RandomAccessFile(folder.resolve(LmdbFile.NAME).toFile(), "rw")) {
-            file.setLength((copy.env.info().lastPageNumber + 1) * copy.env.stat().pageSize);
-            file.getFD().sync();
-        }
+        copy.extendAndSync(folder.resolve(LmdbFile.NAME));
     }
 
     private ByteBuffer direct(Bytes bytes) {

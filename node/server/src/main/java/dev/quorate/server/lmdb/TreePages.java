@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * may use it, on trees that nothing writes meanwhile. {@link LmdbFile} describes the meta pages.
  *
  * <pre>
- * tree   6 u16 depth | 8 u64 branch, leaf and overflow pages | 32 u64 entries | 40 u64 root
- * page   0 u64 own number | 10 u16 kind | 12 u16 end of the offsets, or u32 overflow pages | 16 u16 offset of each node
+ * tree   4 u16 flags | 6 u16 depth | 8 u64 branch, leaf and overflow pages | 32 u64 entries | 40 u64 root
+ * page   0 u64 own number | 10 u16 kind | 12 u16 end of the offsets, or u32 overflow pages | 14 u16 start of the nodes | 16 u16 offset of each node
  * node   0 u32 value length | 4 u16 flags | 6 u16 key length | key | value, or u64 first overflow page
  * </pre>
  *
@@ -44,6 +45,25 @@ final class TreePages implements AutoCloseable {
         }
     }
 
+    /** All that LMDB stores about a tree. */
+    record TreeRecord(int flags, TreeRoot root, long branches, long leaves, long overflows, long entries) {
+        static final int BYTES = 48;
+        static final TreeRecord EMPTY = new TreeRecord(0, new TreeRoot(-1, 0), 0, 0, 0, 0);
+
+        static TreeRecord at(ByteBuffer bytes, int offset) {
+            return new TreeRecord(
+                    bytes.getChar(offset + 4),
+                    TreeRoot.at(bytes, offset),
+                    bytes.getLong(offset + 8),
+                    bytes.getLong(offset + 16),
+                    bytes.getLong(offset + 24),
+                    bytes.getLong(offset + 32));
+        }
+    }
+
+    /** The state of the file after one transaction. The catalog maps the name of each database to its {@link TreeRecord}. */
+    record Snapshot(long transaction, TreeRecord freeList, TreeRecord catalog) {}
+
     /** An entry of a leaf, or a child of a branch. */
     record PageNode(ByteBuffer page, int offset) {
         Bytes key() {
@@ -58,11 +78,20 @@ final class TreePages implements AutoCloseable {
             return Integer.toUnsignedLong(page.getInt(offset));
         }
 
-        private boolean overflows() {
-            return (page.getChar(offset + 4) & HAS_OVERFLOW) != 0;
+        /** Of an entry. */
+        int flags() {
+            return page.getChar(offset + 4);
         }
 
-        private int valueAt() {
+        boolean overflows() {
+            return (flags() & HAS_OVERFLOW) != 0;
+        }
+
+        long firstOverflowPage() {
+            return page.getLong(valueAt());
+        }
+
+        int valueAt() {
             return offset + NODE_HEADER_BYTES + page.getChar(offset + 6);
         }
     }
@@ -81,6 +110,15 @@ final class TreePages implements AutoCloseable {
         ByteBuffer first = read(0, pageBytes);
         ByteBuffer second = read(pageBytes, pageBytes);
         return first.getLong(TRANSACTION_AT) >= second.getLong(TRANSACTION_AT) ? first : second;
+    }
+
+    /** Those of both meta pages, the present one first. Not during a write. */
+    List<Snapshot> snapshots() throws IOException {
+        return Stream.of(read(0, pageBytes), read(pageBytes, pageBytes))
+                .map(meta -> new Snapshot(
+                        meta.getLong(TRANSACTION_AT), TreeRecord.at(meta, FREE_LIST_AT), TreeRecord.at(meta, CATALOG_AT)))
+                .sorted(Comparator.comparingLong(Snapshot::transaction).reversed())
+                .toList();
     }
 
     /** Not during a write. */
@@ -165,6 +203,34 @@ final class TreePages implements AutoCloseable {
         return header != null && header.getInt(12) >= count
                 ? LongStream.range(first, first + count)
                 : LongStream.empty();
+    }
+
+    /** How many pages the value has for itself, which may be more than it needs. 0 if the first of them does not confirm it, or the file ends before them. */
+    long overflowCount(PageNode entry) throws IOException {
+        long first = entry.firstOverflowPage();
+        ByteBuffer header = page(first, OVERFLOW, PAGE_HEADER_BYTES);
+        long count = header == null || header.getChar(10) != OVERFLOW ? 0 : header.getInt(12);
+        return count * pageBytes >= PAGE_HEADER_BYTES + entry.valueBytes() && first + count <= fileBytes / pageBytes
+                ? count
+                : 0;
+    }
+
+    /** As {@link #entries} or {@link #children}, and empty too if LMDB would damage the page further when it writes to it. */
+    List<PageNode> writableNodes(long number, boolean leaf) throws IOException {
+        int kind = leaf ? LEAF : BRANCH;
+        List<PageNode> nodes = nodes(number, kind);
+        for (PageNode node : nodes) {
+            int startOfNodes = node.page().getChar(14);
+            long end = node.valueAt() + (leaf && !node.overflows() ? node.valueBytes() : 0);
+            if (node.page().getChar(10) != kind
+                    || node.page().getChar(12) != PAGE_HEADER_BYTES + nodes.size() * Character.BYTES
+                    || node.page().getChar(12) > startOfNodes
+                    || node.offset() < startOfNodes
+                    || end > pageBytes) {
+                return List.of();
+            }
+        }
+        return nodes;
     }
 
     ByteBuffer value(PageNode entry) throws IOException {

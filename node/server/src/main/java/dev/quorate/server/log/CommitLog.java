@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,30 +104,51 @@ public final class CommitLog {
     }
 
     /**
-     * Reads what an earlier run left, before the loop serves anything, and prepares a segment to go on in. The caller then persists a run number
-     * above {@link Recovery#highestRun} and calls {@link Recovery#start}.
+     * What the storage knows of the log before it is read.
      *
      * @param ranBefore a run was recorded, so that there was a segment
      * @param closedCleanly the checkpoint was stored by an orderly end, so there is nothing to replay
+     * @param syncedLsn the log was synced at least up to here
+     */
+    public record FormerRun(long checkpoint, boolean ranBefore, boolean closedCleanly, long syncedLsn) {
+        /** For a new log. */
+        public static final FormerRun NONE = new FormerRun(0, false, false, 0);
+
+        private LogRecovery recovery(LogFiles files, Consumer<CorruptStorageException> onDamage) throws IOException {
+            LogRecovery recovery = new LogRecovery(files, checkpoint, syncedLsn, onDamage);
+            if (!closedCleanly && ranBefore && recovery.isMissing()) {
+                onDamage.accept(new CorruptStorageException("the commit log is missing: " + files.location()
+                        + " is empty, and the node had no orderly stop after LSN " + checkpoint
+                        + ". Next: if the log was moved or is not mounted, put it back. Otherwise "
+                        + DamageAdvice.SALVAGE));
+            }
+            return recovery;
+        }
+    }
+
+    /** Replays the batches before the first damage, and returns whether acknowledged ones are lost. Then the caller must not keep the segments. */
+    public static boolean replayUpToDamage(LogFiles files, FormerRun former, BatchSink sink)
+            throws IOException {
+        List<CorruptStorageException> found = new ArrayList<>();
+        var unused = former.recovery(files, found::add).replay(sink);
+        return !found.isEmpty();
+    }
+
+    /** The frames behind a damaged one have LSNs that the log gives out again, so none may stay. */
+    public static void deleteSegments(LogFiles files) throws IOException {
+        new LogRecovery(files, 0).deleteSegments();
+    }
+
+    /**
+     * Reads what an earlier run left, before the loop serves anything, and prepares a segment to go on in. The caller then persists a run number
+     * above {@link Recovery#highestRun} and calls {@link Recovery#start}.
+     *
      * @param segmentTaken called when a spare segment is in use, so that the caller runs {@link #prepareSegments}; must be cheap
      */
     public static Recovery recover(
-            LogFiles files,
-            Limits limits,
-            long checkpoint,
-            boolean ranBefore,
-            boolean closedCleanly,
-            Runnable segmentTaken,
-            BatchSink sink)
-            throws IOException {
-        LogRecovery recovery = new LogRecovery(files, checkpoint);
-        if (!closedCleanly && ranBefore && recovery.isMissing()) {
-            throw new CorruptStorageException("the commit log is missing: " + files.location()
-                    + " is empty, and the node had no orderly stop after LSN " + checkpoint
-                    + ". Next: if the log was moved or is not mounted, put it back. Otherwise "
-                    + DamageAdvice.START_EMPTY);
-        }
-        LogRecovery.Recovered recovered = closedCleanly ? recovery.skip() : recovery.replay(sink);
+            LogFiles files, Limits limits, FormerRun former, Runnable segmentTaken, BatchSink sink) throws IOException {
+        LogRecovery recovery = former.recovery(files, LogRecovery::refuse);
+        LogRecovery.Recovered recovered = former.closedCleanly() ? recovery.skip() : recovery.replay(sink);
         Segments segments = new Segments(files, limits.segmentBytes(), recovered, segmentTaken);
         // The writer's first. Spares can wait for another thread: an empty segment is space enough to start.
         try {

@@ -1,6 +1,7 @@
 package dev.quorate.server.log;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import dev.quorate.server.system.DiskBlocks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -110,7 +111,7 @@ public final class DiskLogFiles implements LogFiles {
     @Override
     public LogFile create(String name, long bytes) throws IOException {
         Path path = directory.resolve(name);
-        long room = Math.max(0, directory.toFile().getUsableSpace() - leftFreeBytes.getAsLong());
+        long room = roomBytes();
         if (room < bytes) {
             // An attempt would use up the space that other files can still use.
             throw new IOException(
@@ -122,12 +123,7 @@ public final class DiskLogFiles implements LogFiles {
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes));
-            for (long position = 0; position < bytes; position += zeros.capacity()) {
-                zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - position));
-                writeAll(channel, zeros, position);
-            }
-            channel.force(true);
+            writeZeros(channel, bytes);
         } catch (FileAlreadyExistsException failure) {
             throw failure;
         } catch (IOException failure) {
@@ -139,6 +135,32 @@ public final class DiskLogFiles implements LogFiles {
             throw failure;
         }
         return openToWrite(name);
+    }
+
+    private long roomBytes() {
+        return Math.max(0, directory.toFile().getUsableSpace() - leftFreeBytes.getAsLong());
+    }
+
+    private static void writeZeros(FileChannel channel, long bytes) throws IOException {
+        ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes));
+        for (long position = 0; position < bytes; position += zeros.capacity()) {
+            zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - position));
+            writeAll(channel, zeros, position);
+        }
+        channel.force(true);
+    }
+
+    @Override
+    public void fillHoles(String name) {
+        Path path = directory.resolve(name);
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            long missingBytes = channel.size() - DiskBlocks.allocatedBytes(path);
+            if (missingBytes > 0 && missingBytes <= roomBytes()) {
+                writeZeros(channel, channel.size());
+            }
+        } catch (IOException full) {
+            LOG.debug("{} keeps its holes: {}", path, full.toString());
+        }
     }
 
     /** Zeros for {@link LogFile#write}: that many bytes, and up to a block more. */

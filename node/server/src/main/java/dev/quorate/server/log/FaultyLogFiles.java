@@ -79,6 +79,11 @@ public final class FaultyLogFiles implements LogFiles {
     }
 
     @Override
+    public void fillHoles(String name) {
+        disk.fillHoles(name);
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         disk.rename(from, to);
     }

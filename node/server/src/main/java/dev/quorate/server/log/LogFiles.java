@@ -23,6 +23,9 @@ public interface LogFiles {
     /** A new file of that many zero bytes, written and synced, so that later writes inside it change no metadata. Open to write. */
     LogFile create(String name, long bytes) throws IOException;
 
+    /** Writes zeros over a file whose content is not needed, if a copy has left out blocks of it. Without room for them, it stays as it is. */
+    default void fillHoles(String name) {}
+
     void rename(String from, String to) throws IOException;
 
     void delete(String name) throws IOException;

@@ -12,8 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the log after the process ended without an orderly stop.
@@ -21,18 +24,23 @@ import org.jspecify.annotations.Nullable;
  * <p>The batches after the checkpoint are replayed as long as the frames follow each other. At the first one that is missing or damaged the
  * question is whether it was ever promised. Only one group is under way at a time and every frame says how far the log was synced when it
  * was written; so a later frame of the same or a later run that calls the missing LSN synced proves damage, and the node refuses to start.
- * Without such a frame it is the unfinished last group, which was never acknowledged. Damage to the last synced
- * group looks the same, so recovery cannot detect it.
+ * For the last groups, which no frame follows, the {@link SyncedMark} gives that proof. Without either, it is taken for the unfinished last group, which
+ * was never acknowledged, and a warning names it.
  *
  * <p>The log goes on in a fresh segment under a new run. A frame of an older run is void from the LSN on at which a newer run began: what was
  * once judged torn stays rejected, even if a later read finds it whole.
  */
 final class LogRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
     private static final String NAME_PATTERN = "log-[0-9a-f]{16}";
 
     private final LogFiles files;
     private final long checkpoint;
+    private final long knownSyncedLsn;
+    private final Consumer<CorruptStorageException> onDamage;
     private final CRC32C crc = new CRC32C();
+    // Of the frames with a sound header and damaged batches, the one that was written last.
+    private @Nullable Frame lastBroken;
     // The first LSN of each run, of all frames seen.
     private final NavigableMap<Long, Long> beginningOfRun = new TreeMap<>(Long::compareUnsigned);
     // Segments are read through these, not as a whole, so that a start does not leave the size of a segment in memory.
@@ -40,8 +48,22 @@ final class LogRecovery {
     private final ByteBuffer payload = ByteBuffer.allocateDirect(1 << 16);
 
     LogRecovery(LogFiles files, long checkpoint) {
+        this(files, checkpoint, 0, LogRecovery::refuse);
+    }
+
+    /**
+     * @param knownSyncedLsn the log was synced at least up to here
+     * @param onDamage runs before any batch is replayed. If it returns, the batches before the damage are replayed
+     */
+    LogRecovery(LogFiles files, long checkpoint, long knownSyncedLsn, Consumer<CorruptStorageException> onDamage) {
+        this.knownSyncedLsn = knownSyncedLsn;
+        this.onDamage = onDamage;
         this.files = files;
         this.checkpoint = checkpoint;
+    }
+
+    static void refuse(CorruptStorageException damage) {
+        throw damage;
     }
 
     /**
@@ -57,6 +79,13 @@ final class LogRecovery {
     /** Whether there is not even a segment. A node that ran has one, whether it wrote to it or not. */
     boolean isMissing() throws IOException {
         return segments().isEmpty();
+    }
+
+    void deleteSegments() throws IOException {
+        for (String name : segments().values()) {
+            files.delete(name);
+        }
+        files.syncDirectory();
     }
 
     /** For a log that was closed in good order: LMDB holds everything. */
@@ -144,6 +173,12 @@ final class LogRecovery {
                 if (before != null) {
                     kept.add(before);
                 }
+            } catch (IOException unreadable) {
+                throw new CorruptStorageException(
+                        files.location() + "/" + segment.getValue() + " cannot be read: " + unreadable.getMessage()
+                                + ". Next: check the disk, and start the node again. If the error stays, "
+                                + DamageAdvice.SALVAGE,
+                        unreadable);
             }
         }
         return kept;
@@ -182,10 +217,16 @@ final class LogRecovery {
             return null;
         }
         Frames.Header header = Frames.header(window, windowIndex, segment, offset, crc);
-        if (header == null || header.frame().payloadBytes() > length - offset - Frames.HEADER_BYTES) {
+        if (header == null) {
             return null;
         }
-        return payloadCrc(file, header.frame()) == header.payloadCrc() ? header.frame() : null;
+        Frame frame = header.frame();
+        if (frame.payloadBytes() <= length - offset - Frames.HEADER_BYTES
+                && payloadCrc(file, frame) == header.payloadCrc()) {
+            return frame;
+        }
+        lastBroken = frame;
+        return null;
     }
 
     private void fill(LogFile file, int offset) throws IOException {
@@ -245,10 +286,34 @@ final class LogRecovery {
                 afterGap = frame;
             }
             if (newEnough && frame.syncedLsn() >= expected) {
-                throw corrupt(expected, last, afterGap, frame);
+                onDamage.accept(corrupt(expected, last, afterGap, frame));
+                return accepted;
             }
         }
+        if (knownSyncedLsn >= expected) {
+            onDamage.accept(damagedEnd(expected, last));
+        } else if (lastBroken != null
+                && lastBroken.lastLsn() >= expected
+                && !withoutVoidFrames(List.of(lastBroken)).isEmpty()) {
+            LOG.warn(
+                    "dropped the unfinished or damaged end of the commit log: LSN {} to {} in {}/{} at offset {}. After a crash in the middle of a"
+                            + " write that is normal, and none of it was acknowledged. Otherwise check the disk",
+                    lastBroken.firstLsn(),
+                    lastBroken.lastLsn(),
+                    files.location(),
+                    Segment.name(lastBroken.segment()),
+                    lastBroken.offset());
+        }
         return accepted;
+    }
+
+    private CorruptStorageException damagedEnd(long lsn, @Nullable Frame last) {
+        String place = last == null
+                ? files.location()
+                : files.location() + "/" + Segment.name(last.segment()) + " from offset " + last.endOffset() + " on";
+        return new CorruptStorageException("the end of the commit log is damaged: " + place + " lacks LSN " + lsn
+                + " to " + knownSyncedLsn + ", which were synced. Acknowledged writes from LSN " + lsn
+                + " on cannot be read. Next: " + DamageAdvice.SALVAGE);
     }
 
     private CorruptStorageException corrupt(long lsn, @Nullable Frame last, Frame afterGap, Frame witness) {
@@ -263,6 +328,6 @@ final class LogRecovery {
                 + ", which was synced (the frame of LSN " + witness.firstLsn() + " in "
                 + Segment.name(witness.segment())
                 + " at offset " + witness.offset() + " proves it). Acknowledged writes from LSN " + lsn
-                + " on cannot be read. Next: " + DamageAdvice.START_EMPTY);
+                + " on cannot be read. Next: " + DamageAdvice.SALVAGE);
     }
 }

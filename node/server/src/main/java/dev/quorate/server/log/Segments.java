@@ -34,6 +34,7 @@ final class Segments {
     private final LogFiles files;
     private final long segmentBytes;
     private final Runnable taken;
+    private final String firstOwnName;
     // Guarded by this.
     private final Deque<Sealed> sealed = new ArrayDeque<>();
     private final Deque<Segment> spares = new ArrayDeque<>();
@@ -46,6 +47,7 @@ final class Segments {
         this.files = files;
         this.segmentBytes = segmentBytes;
         this.nextNumber = recovered.highestSegment() + 1;
+        this.firstOwnName = Segment.name(nextNumber);
         sealed.addAll(recovered.needed());
         free.addAll(recovered.free());
     }
@@ -120,6 +122,10 @@ final class Segments {
         String name = from;
         try {
             if (length(from) == segmentBytes) {
+                // A copy of the directory may have left out the zeros, and on a full disk the writer would wait for them.
+                if (from.compareTo(firstOwnName) < 0) {
+                    files.fillHoles(from);
+                }
                 files.rename(from, to);
                 name = to;
                 return files.openToWrite(to);

@@ -49,6 +49,10 @@ public final class Incidents {
                 "storage_runs_damaged_total",
                 "A file with records was damaged. Check the disk.",
                 "kvctl repair status"),
+        DAMAGED_TABLE(
+                "tables_rebuilt_total",
+                "A table of the data file was damaged, and was rebuilt. Check the disk.",
+                "kvctl repair status"),
         DENIED("access_denied_total", "Operations were refused, because their user lacks a right.", "kvctl user ls"),
         STRANGERS(
                 "access_unknown_total", "Calls were refused, because they had no valid credentials.", "kvctl user ls"),

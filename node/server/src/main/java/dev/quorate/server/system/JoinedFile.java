@@ -91,7 +91,7 @@ public enum JoinedFile {
     public static String uuidToAskUnder(Path dir) throws IOException {
         Path file = dir.resolve(UUID_NAME);
         if (Files.exists(file)) {
-            String text = Files.readString(file, StandardCharsets.UTF_8).strip();
+            String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
             if (text.matches("[0-9a-f-]{36}")) {
                 return text;
             }

@@ -25,6 +25,11 @@ public final class RecoverFile {
                     + " holds no data of a node, so the node was not started. Next: set storage.dir to the copy, or"
                     + " leave out --recover to start empty");
         }
+        declareOldCopy();
+    }
+
+    /** For a storage that is about to give up the end of its commit log, which makes the directory an older copy of itself. */
+    public void declareOldCopy() throws IOException {
         DurableFile.write(file, new byte[0]);
     }
 
@@ -36,10 +41,10 @@ public final class RecoverFile {
      * Call when the storage has durably marked its slots as recovering.
      *
      * @param replicas of the ring in the copy
-     * @throws IdentityException if the copy knows no other replica. The file then stays, so that a service's next start is refused too
+     * @throws IdentityException if the copy knows no other replica, and no {@link SalvageFile} accepts the loss. The file then stays, so that a service's next start is refused too
      */
     public void consume(int replicas) throws IOException, IdentityException {
-        if (replicas == 1) {
+        if (replicas == 1 && !new SalvageFile(directory).exists()) {
             throw new IdentityException(
                     directory
                             + " is from a cluster with 1 replica, so the node has no other replica to recover from, and"

@@ -43,7 +43,10 @@ final class LocalNodes implements AutoCloseable {
     private final LifecycleConfig lifecycle;
     final ConcurrentLinkedQueue<String> fatal = new ConcurrentLinkedQueue<>();
 
-    private LocalNodes(Path folder, String extraYaml, LifecycleConfig lifecycle) {
+    private LocalNodes(Path folder, int count, String extraYaml, LifecycleConfig lifecycle) {
+        for (int number = 1; number <= count; number++) {
+            firstPorts.put(number, FreePorts.firstOf(PORTS_OF_A_NODE));
+        }
         this.lifecycle = lifecycle;
         this.folder = folder;
         this.extraYaml = extraYaml;
@@ -55,14 +58,16 @@ final class LocalNodes implements AutoCloseable {
     }
 
     static LocalNodes start(Path folder, int count, String extraYaml, LifecycleConfig lifecycle) throws Exception {
-        LocalNodes nodes = new LocalNodes(folder, extraYaml, lifecycle);
-        for (int number = 1; number <= count; number++) {
-            nodes.firstPorts.put(number, FreePorts.firstOf(PORTS_OF_A_NODE));
-        }
+        LocalNodes nodes = new LocalNodes(folder, count, extraYaml, lifecycle);
         for (int number = 1; number <= count; number++) {
             nodes.startNode(number);
         }
         return nodes;
+    }
+
+    /** For a test that starts each node with {@link #startWith}. */
+    static LocalNodes withoutStarting(Path folder, int count, String extraYaml) {
+        return new LocalNodes(folder, count, extraYaml, LifecycleConfig.DEFAULTS);
     }
 
     static boolean haveSeveralLoops() {

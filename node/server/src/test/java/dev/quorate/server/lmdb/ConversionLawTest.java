@@ -15,6 +15,7 @@ import dev.quorate.server.lmdb.StorageStats.ConversionProgress;
 import dev.quorate.server.lmdb.runs.MergePolicy;
 import dev.quorate.server.lmdb.runs.RunDisk;
 import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.system.DiskBlocks;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -230,13 +231,13 @@ class ConversionLawTest {
             WriteBatch deletions = new WriteBatch();
             world.keys.stream().skip(300).forEach(key -> deletions.andDelete(Table.DATA, key));
             world.flush(deletions);
-            long before = FileHoles.allocatedBytes(world.tables.file());
+            long before = DiskBlocks.allocatedBytes(world.tables.file());
             world.freeBytes = 0;
 
             assertThat(world.upgrade()).isTrue();
             world.step();
 
-            assertThat(FileHoles.allocatedBytes(world.tables.file())).isLessThan(before / 4);
+            assertThat(DiskBlocks.allocatedBytes(world.tables.file())).isLessThan(before / 4);
             assertThat(world.tables.sizes().holeBytes()).isGreaterThan(before / 2);
             world.step();
             assertThat(progress().waitsFor()).contains("lacks");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.system.CapturedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -142,15 +143,46 @@ class LogRecoveryTest {
         assertThat(replayed).containsExactly("2:b", "3:c");
     }
 
+    @Test
+    void aDamagedLastGroupIsRefusedIfTheMarkCoversIt() throws IOException {
+        ManualLog log = open(0, 1);
+        write(log, "a");
+        write(log, "b");
+        ManualLog.Group group = log.syncedGroups().get(1);
+        files.damage(group.file(), group.offset(), group.bytes());
+        assertThatThrownBy(() -> new LogRecovery(files, 0, 2, LogRecovery::refuse).replay((lsn, batch) -> {}))
+                .isInstanceOf(CorruptStorageException.class)
+                .hasMessageContainingAll(
+                        group.file() + " from offset " + group.offset(), "lacks LSN 2 to 2", "--salvage");
+    }
+
+    @Test
+    void aSalvageReplaysNothingBehindTheDamage() throws IOException {
+        ManualLog log = open(0, 1);
+        write(log, "a");
+        write(log, "b");
+        write(log, "c");
+        ManualLog.Group group = log.syncedGroups().get(1);
+        files.damage(group.file(), group.offset(), 4);
+        List<Long> lsns = new ArrayList<>();
+        assertThat(CommitLog.replayUpToDamage(
+                        files, new CommitLog.FormerRun(0, true, false, 0), (lsn, batch) -> lsns.add(lsn)))
+                .isTrue();
+        assertThat(lsns).containsExactly(1L);
+    }
+
     /** Nothing on the disk says that this group was synced, as nothing would if it had been torn. Replicas hold it. */
     @Test
-    void damageToTheVeryLastGroupLooksLikeATornTail() throws IOException {
+    void aDamagedLastGroupThatNoMarkCoversIsDroppedWithAWarning() throws IOException {
         ManualLog log = open(0, 1);
         write(log, "a");
         write(log, "b");
         ManualLog.Group group = log.syncedGroups().get(1);
         files.damage(group.file(), group.offset() + Frames.HEADER_BYTES, 1);
-        assertThat(open(0, 2).recoveredLsn()).isEqualTo(1);
+        try (CapturedLog said = new CapturedLog(LogRecovery.class)) {
+            assertThat(open(0, 2).recoveredLsn()).isEqualTo(1);
+            assertThat(said.lines()).singleElement().asString().contains("dropped", "LSN 2 to 2", group.file());
+        }
         assertThat(replayed).containsExactly("1:a");
     }
 

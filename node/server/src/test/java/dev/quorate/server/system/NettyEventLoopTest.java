@@ -3,12 +3,12 @@ package dev.quorate.server.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.runtime.Watched;
-import java.util.concurrent.CompletableFuture;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.Watched;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;

@@ -11,6 +11,7 @@ import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,7 @@ public final class TestStorage implements Storage {
     private final int lane;
     private final SimRandom random;
     private final SimDisk disk = new SimDisk();
+    private final EnumSet<Table> lostTables = EnumSet.noneOf(Table.class);
     private final List<Runnable> heldReads = new ArrayList<>();
     private final EnumMap<Table, Integer> scans = new EnumMap<>(Table.class);
     private SimStorage.Character character = SimStorage.Character.MANUAL;
@@ -155,6 +157,22 @@ public final class TestStorage implements Storage {
     @Override
     public StorageDamage damage() {
         return storage.damage();
+    }
+
+    /** A start has dropped the table as damaged, and says so until it is rebuilt. */
+    public void lose(Table table) {
+        clear(table);
+        lostTables.add(table);
+    }
+
+    @Override
+    public Set<Table> lostTables() {
+        return EnumSet.copyOf(lostTables);
+    }
+
+    @Override
+    public void tablesRebuilt() {
+        lostTables.clear();
     }
 
     /** Copies the disk. The result puts that copy back. */

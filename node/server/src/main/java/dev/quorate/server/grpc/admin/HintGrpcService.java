@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.hints.HintDelivery.HintStatus;
 import dev.quorate.core.hints.HintDelivery.Purged;
@@ -18,6 +17,7 @@ import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
@@ -17,6 +16,7 @@ import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.kv.KvCodec;
 import dev.quorate.server.grpc.kv.KvGrpcService;
+import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

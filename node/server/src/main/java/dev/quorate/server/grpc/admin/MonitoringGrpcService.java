@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.node.Loops;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse;
@@ -11,6 +10,7 @@ import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.monitoring.ClusterPoll;
 import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 

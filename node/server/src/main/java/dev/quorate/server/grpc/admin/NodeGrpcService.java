@@ -175,7 +175,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             return;
         }
         // Counted first: a record that is removed during the compaction may keep its space as well.
-        var unused = core.call(Shard::waitingRecords).whenComplete((waiting, thrown) -> {
+        NettyEventLoop.escalateErrorOf(core.call(Shard::waitingRecords).whenComplete((waiting, thrown) -> {
             storage.compact();
             core.ask(
                     shard -> shard.collector().status(),
@@ -185,7 +185,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                                     waiting == null ? List.of() : WaitingRecords.sum(waiting),
                                     Collector.CollectionStatus.sum(collections),
                                     ring.paused())));
-        });
+        }));
     }
 
     @Override

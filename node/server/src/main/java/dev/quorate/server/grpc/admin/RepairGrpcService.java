@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.Shard;
 import dev.quorate.core.antientropy.RepairStatus;
@@ -17,6 +16,7 @@ import dev.quorate.proto.admin.v1.StartRepairRequest;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;

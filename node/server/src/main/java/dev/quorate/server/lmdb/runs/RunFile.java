@@ -43,11 +43,11 @@ public final class RunFile implements Run {
         if (Files.notExists(file)) {
             throw new CorruptStorageException(file + " is missing, and holds " + info.entries()
                     + " records of this node. Next: if it was moved, put it back and start the node. Otherwise "
-                    + DamageAdvice.START_EMPTY);
+                    + DamageAdvice.SALVAGE);
         }
         if (Files.size(file) < info.fileBytes()) {
             throw new CorruptStorageException(file + " is truncated: it has " + Files.size(file) + " of "
-                    + info.fileBytes() + " bytes. Next: " + DamageAdvice.START_EMPTY);
+                    + info.fileBytes() + " bytes. Next: if it is an incomplete copy, copy it again. Otherwise " + DamageAdvice.SALVAGE);
         }
         return new RunFile(file, info);
     }

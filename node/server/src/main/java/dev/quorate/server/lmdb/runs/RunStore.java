@@ -106,6 +106,15 @@ public final class RunStore {
         onDamage = listener;
     }
 
+    /** Has these runs examined without waiting for a read that meets their damage. */
+    public void suspect(List<RunInfo> damaged) {
+        for (Run run : root.allListed()) {
+            if (run instanceof RunFile file && damaged.contains(file.info())) {
+                foundDamage(file);
+            }
+        }
+    }
+
     void foundDamage(RunFile run) {
         if (run.info().range().equals(RangeId.VALUES)) {
             valueGarbage.foundDamage(run);

@@ -1,0 +1,372 @@
+package dev.quorate.server.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.proto.admin.v1.AcceptLossRequest;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
+import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.RepairServiceGrpc;
+import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.MultiWriteRequest;
+import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.server.FileDamage;
+import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.log.SyncedMark;
+import dev.quorate.server.system.DamageAdvice;
+import dev.quorate.server.system.IdentityException;
+import dev.quorate.server.system.SalvageFile;
+import dev.quorate.server.zstd.Carts;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+
+/** A cluster whose last node gets its files damaged, with an operator who does what its messages say, and a model of what clients have written. */
+final class DamagedDirectory implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int KEYS = 60;
+    private static final int LARGE_KEYS = 4;
+    private static final String ABSENT = "";
+    /** All that these nodes use of a file lies before this. */
+    private static final int USED_BYTES = 8 << 20;
+
+    /** {@code JoinedFileTest} damages the files that only a node with seeds has. */
+    enum FileKind {
+        WITHOUT_DATA,
+        DICTIONARY,
+        RUN,
+        VALUE_FILE,
+        LOG,
+        DATA_FILE,
+        IDENTITY
+    }
+
+    private final LocalNodes nodes;
+    private final int count;
+    private final Path folder;
+    private final Path data;
+    private final SplittableRandom random;
+    // A deleted key has the value ABSENT.
+    private final Map<String, String> model = new TreeMap<>();
+    // The keys whose loss the node has reported since the damage, with what they may have instead.
+    private final Map<String, Set<String>> reported = new TreeMap<>();
+    private Map<String, String> beforeRound = Map.of();
+    private ManagedChannel clients;
+    private ManagedChannel admin;
+    private int round;
+
+    DamagedDirectory(Path folder, int count, long seed) throws Exception {
+        this.folder = folder;
+        this.count = count;
+        this.random = new SplittableRandom(seed);
+        this.data = folder.resolve("n" + count + "/data");
+        String dictionary = Files.write(folder.resolve("carts.zdict"), Carts.dictionary(1).toByteArray()).toString();
+        this.nodes = LocalNodes.withoutStarting(
+                folder, count, "buckets:\n  - {name: default, id: 1, compression: {dictionary: '" + dictionary + "'}}\n");
+        for (int number = 1; number <= count; number++) {
+            start(number);
+        }
+        awaitRuns();
+    }
+
+    /** Below that level, the records would be in {@code data.mdb}. */
+    private void awaitRuns() {
+        soon().until(() -> ClusterServiceGrpc.newBlockingStub(admin).getCluster(GetClusterRequest.getDefaultInstance()).getLevel() >= Feature.RUNS.level());
+    }
+
+    private static ConditionFactory soon() {
+        return await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20)).atMost(PATIENCE);
+    }
+
+    private void start(int number) throws Exception {
+        NodeProcess node = nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+        // New channels, since the former ones wait before they connect again.
+        clients = nodes.channel(node.clientAddress());
+        admin = nodes.channel(node.adminAddress());
+    }
+
+    /** Writes, damages the node while it is down, brings it back, and checks every key. */
+    void survive(FileKind kind, FileDamage way) throws Exception {
+        String marker = writeRound();
+        if (kind == FileKind.LOG) {
+            crash();
+        } else {
+            stop();
+        }
+        String what = kind + " " + way + ": " + damage(kind, way, marker);
+        try {
+            String advice = startAsAdvised(kind);
+            checkKeys();
+            assertThat(count == 1 || reported.isEmpty()).as("nothing is lost with three replicas").isTrue();
+            assertThat(kind == FileKind.WITHOUT_DATA && !advice.isEmpty()).as(advice).isFalse();
+            assertThat(nodes.fatal).isEmpty();
+            write(List.copyOf(reported.keySet()));
+            reported.clear();
+        } catch (Exception | AssertionError failure) {
+            throw new AssertionError(what + ": " + failure, failure);
+        }
+    }
+
+    /** Returns a key that only this round has. */
+    private String writeRound() {
+        beforeRound = new TreeMap<>(model);
+        List<String> keys = new ArrayList<>();
+        for (int number = 0; number < KEYS; number++) {
+            if (round == 0 || number < LARGE_KEYS || random.nextInt(3) == 0) {
+                byte[] value = new byte[number < LARGE_KEYS ? 4000 : 60];
+                random.nextBytes(value);
+                keys.add("key-" + number);
+                model.put("key-" + number, number >= LARGE_KEYS && random.nextInt(5) == 0 ? ABSENT : HexFormat.of().formatHex(value));
+            }
+        }
+        write(keys);
+        String marker = "round-" + ++round + ".";
+        model.put(marker, "last");
+        write(List.of(marker));
+        return marker;
+    }
+
+    /** On every replica, so that each one alone has to give the right answer. */
+    private void write(Collection<String> keys) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        WriteOptions.Builder everywhere = WriteOptions.newBuilder().setW(count).setPw(count);
+        MultiWriteRequest.Builder writes = MultiWriteRequest.newBuilder();
+        for (String key : keys) {
+            ByteString bytes = ByteString.copyFromUtf8(key);
+            if (model.get(key).equals(ABSENT)) {
+                writes.addWritesBuilder().setDelete(DeleteRequest.newBuilder().setKey(bytes).setOptions(everywhere));
+            } else {
+                writes.addWritesBuilder()
+                        .setPut(PutRequest.newBuilder().setKey(bytes).setValue(ByteString.copyFromUtf8(model.get(key))).setOptions(everywhere));
+            }
+        }
+        soon().ignoreException(StatusRuntimeException.class).untilAsserted(() -> {
+            assertThat(status().getState()).isEqualTo("READY");
+            List<MultiWriteResponse> outcomes = new ArrayList<>();
+            kv().multiWrite(writes.build()).forEachRemaining(outcomes::add);
+            assertThat(outcomes).hasSize(keys.size()).allMatch(outcome -> outcome.hasPut() || outcome.hasDelete());
+        });
+    }
+
+    private void stop() throws Exception {
+        clients.shutdownNow();
+        admin.shutdownNow();
+        nodes.stop(count);
+    }
+
+    /** Leaves the directory as a kill would, a moment after the last write. */
+    private void crash() throws Exception {
+        long synced = status().getSyncedLsn();
+        soon().until(() -> new SyncedMark(data.resolve("lmdb")).read(Long.MAX_VALUE) >= synced);
+        Path image = folder.resolve("image");
+        soon().ignoreExceptionsInstanceOf(IOException.class).ignoreException(UncheckedIOException.class).until(() -> {
+            String before = transactions();
+            delete(image);
+            // The mark comes before the log, so it claims no write that the copy lacks.
+            try (Stream<Path> files = Files.walk(data)) {
+                for (Path file : files.sorted().toList()) {
+                    Files.copy(file, image.resolve(data.relativize(file).toString()), StandardCopyOption.COPY_ATTRIBUTES);
+                }
+            }
+            return before.equals(transactions());
+        });
+        stop();
+        delete(data);
+        Files.move(image, data);
+    }
+
+    /** The meta pages of LMDB, which change with each transaction. */
+    private String transactions() throws IOException {
+        try (InputStream in = Files.newInputStream(data.resolve("lmdb/data.mdb"))) {
+            return new String(in.readNBytes(2 * FileDamage.PAGE_BYTES), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static String text(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(USED_BYTES), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /** Returns the places. */
+    private List<String> damage(FileKind kind, FileDamage way, String marker) throws IOException {
+        List<Path> files = switch (kind) {
+            case WITHOUT_DATA -> Stream.of("LOCK", "spare", "lmdb/lock.mdb", "lmdb/synced").map(data::resolve).toList();
+            case DICTIONARY -> List.of(data.resolve("bucket-1.zdict"));
+            case RUN -> List.of(newestWith("lmdb/runs", marker));
+            case VALUE_FILE -> List.of(newestWith("lmdb/runs", "key-0"));
+            case LOG -> List.of(newestWith("log", marker));
+            case DATA_FILE -> List.of(data.resolve("lmdb/data.mdb"));
+            case IDENTITY -> List.of(data.resolve("identity"));
+        };
+        List<String> places = new ArrayList<>();
+        for (Path file : files) {
+            if (kind == FileKind.WITHOUT_DATA && file.toFile().length() == 0) {
+                Files.writeString(file, "garbage");
+            }
+            String text = text(file);
+            // A segment that is used again has old frames behind the new ones.
+            int end = kind == FileKind.LOG ? text.indexOf(marker) + marker.length() : text.length();
+            int[] used = IntStream.range(0, end).filter(at -> text.charAt(at) != 0).toArray();
+            int position = used.length == 0 ? 0 : used[random.nextInt(used.length)];
+            if (kind == FileKind.LOG && random.nextBoolean()) {
+                position = end - 1;
+            }
+            way.applyAt(file, position, random);
+            places.add(data.relativize(file) + " at " + position);
+        }
+        return places;
+    }
+
+    /** A run has only a reference to a large record, so the key of one lies in a value file alone. */
+    private Path newestWith(String part, String key) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve(part))) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                if (text(file).contains(key)) {
+                    return file;
+                }
+            }
+        }
+        throw new AssertionError("no file in " + part + " has " + key);
+    }
+
+    /** Returns the message with which the node has refused to start; empty if it has not. One step of advice has to be enough. */
+    private String startAsAdvised(FileKind kind) throws Exception {
+        String message;
+        try {
+            start(count);
+            return "";
+        } catch (CorruptStorageException | IdentityException refused) {
+            message = refused.getMessage();
+        }
+        if (message.contains("that copy is damaged: delete it")) {
+            Files.delete(data.resolve("bucket-1.zdict"));
+        } else if (message.contains(DamageAdvice.SALVAGE)) {
+            new SalvageFile(data).create();
+            if (count == 1 && kind == FileKind.LOG) {
+                assertThat(message).contains("Acknowledged writes");
+                model.keySet().forEach(key -> report(key, beforeRound.getOrDefault(key, ABSENT)));
+            }
+        } else {
+            assertThat(message).contains(DamageAdvice.START_EMPTY);
+            assertThat(kind).as(message).isIn(FileKind.DATA_FILE, FileKind.IDENTITY);
+            delete(data);
+            if (count == 1) {
+                model.keySet().forEach(key -> report(key, ABSENT));
+            }
+        }
+        start(count);
+        awaitRuns();
+        assertThat(data.resolve(SalvageFile.NAME)).doesNotExist();
+        return message;
+    }
+
+    private void report(String key, String instead) {
+        reported.computeIfAbsent(key, first -> new TreeSet<>()).add(instead);
+    }
+
+    private void checkKeys() {
+        soon().until(() -> {
+            List<String> failing = new ArrayList<>();
+            for (String key : model.keySet()) {
+                // The first read is answered by this node alone, if it answers at all. The second needs its answer.
+                if (!isRight(key, 1) || (count > 1 && !isRight(key, count))) {
+                    failing.add(key);
+                }
+            }
+            if (!failing.isEmpty() && count == 1) {
+                acceptLossIfAdvised(failing);
+            }
+            return failing.isEmpty() && status().getState().equals("READY");
+        });
+    }
+
+    /** False if the read has failed. A wrong answer fails the test at once, and so does a read that waits for its deadline. */
+    private boolean isRight(String key, int r) {
+        GetRequest get = GetRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setOptions(ReadOptions.newBuilder().setR(r))
+                .build();
+        List<String> values;
+        try {
+            values = kv().get(get).getSiblingsList().stream()
+                    .map(sibling -> sibling.getValue().toStringUtf8())
+                    .distinct()
+                    .toList();
+        } catch (StatusRuntimeException failed) {
+            if (count == 1) {
+                assertThat(failed.getStatus().getCode()).as("%s: %s", key, failed).isEqualTo(Status.Code.DATA_LOSS);
+            }
+            return false;
+        }
+        Set<String> allowed = new TreeSet<>(reported.getOrDefault(key, Set.of()));
+        allowed.add(model.get(key));
+        assertThat(String.join(",", values)).as("%s at r=%d", key, r).isIn(allowed);
+        return true;
+    }
+
+    private void acceptLossIfAdvised(List<String> failing) {
+        RepairServiceGrpc.RepairServiceBlockingStub repair = RepairServiceGrpc.newBlockingStub(admin);
+        if (status().getStorageWarningsList().stream().anyMatch(warning -> warning.contains("accept-loss n1"))) {
+            failing.forEach(key -> report(key, ABSENT));
+            repair.acceptLoss(AcceptLossRequest.getDefaultInstance());
+        }
+    }
+
+    private KvServiceGrpc.KvServiceBlockingStub kv() {
+        return KvServiceGrpc.newBlockingStub(clients).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private GetNodeStatusResponse status() {
+        return NodeServiceGrpc.newBlockingStub(admin).getNodeStatus(GetNodeStatusRequest.getDefaultInstance());
+    }
+
+    @Override
+    public void close() throws Exception {
+        nodes.close();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.quorate.server.app;
+
+import static dev.quorate.core.Seeds.forEachSeed;
+
+import dev.quorate.server.FileDamage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Whichever file of a data directory is zeroed, flipped or shortened, the node gives right answers, or names a problem whose advice works. It never gives a
+ * wrong answer, never lacks a key without a report, and never hangs. {@code -Ddamage.directories=30} makes it a long run.
+ */
+class DamagedDirectoryLawTest {
+    private static final int SEEDS = Integer.getInteger("damage.directories", 1);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void theOnlyNodeLosesNothingWithoutAReportLaw() {
+        forEachSeed(SEEDS, seed -> run(1, seed));
+    }
+
+    /** A recovery takes longer than a start, so one seed damages each file in one way, and three seeds in all. */
+    @Test
+    void oneOfThreeNodesLosesNothingLaw() {
+        forEachSeed(SEEDS, seed -> run(3, seed));
+    }
+
+    private void run(int nodes, long seed) {
+        List<FileDamage> ways = List.of(FileDamage.values());
+        try (DamagedDirectory world = new DamagedDirectory(Files.createDirectory(folder.resolve("seed" + seed)), nodes, seed)) {
+            for (DamagedDirectory.FileKind kind : DamagedDirectory.FileKind.values()) {
+                for (FileDamage way : nodes == 1 ? ways : List.of(ways.get((int) ((seed + kind.ordinal()) % 3)))) {
+                    world.survive(kind, way);
+                }
+            }
+        } catch (Exception failure) {
+            throw new AssertionError(failure);
+        }
+    }
+}
