@@ -115,8 +115,10 @@ class BucketCommandsTest {
     void setAsksInATerminalBeforeAFeedLosesChanges() {
         assertThat(declining("bucket set carts --changes 3d").exitCode()).isZero();
 
-        assertThat(declining("bucket set carts --changes 1d").err()).contains("loses its older changes", "not confirmed");
-        assertThat(declining("bucket set carts --changes none").err()).contains("all its cursors expire", "not confirmed");
+        assertThat(declining("bucket set carts --changes 1d").err())
+                .contains("loses its older changes", "not confirmed");
+        assertThat(declining("bucket set carts --changes none").err())
+                .contains("all its cursors expire", "not confirmed");
         assertThat(node.received(UpdateBucketRequest.class)).hasSize(1);
     }
 
@@ -206,7 +208,8 @@ class BucketCommandsTest {
         Run run = kvctl("bucket copy carts to -o json");
 
         assertThat(run.exitCode()).isEqualTo(9);
-        assertThat(run.out()).isEqualTo("{\"copied\":2,\"same\":0,\"expired\":0,\"different\":1,\"failed\":0,\"unconfirmed\":0}\n");
+        assertThat(run.out())
+                .isEqualTo("{\"copied\":2,\"same\":0,\"expired\":0,\"different\":1,\"failed\":0,\"unconfirmed\":0}\n");
         assertThat(run.err()).contains("not copied: bob", "--overwrite");
         assertThat(node.values("to", "alice")).containsExactly("book", "lamp");
         assertThat(node.values("to", "bob")).containsExactly("newer");

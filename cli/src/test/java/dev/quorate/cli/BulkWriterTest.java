@@ -119,7 +119,8 @@ class BulkWriterTest {
 
         assertThat(kvctl(RESTORE).err())
                 .contains("--ttl none instead of 30m", "kvctl bucket set to --blind-writes reject --ttl 30m");
-        assertThat(node.buckets.get("to").getSettings().getExpireAfter().getSeconds()).isZero();
+        assertThat(node.buckets.get("to").getSettings().getExpireAfter().getSeconds())
+                .isZero();
     }
 
     @Test

@@ -94,7 +94,9 @@ class ClusterCommandsTest {
             assertThat(declined.exitCode()).isEqualTo(6);
             assertThat(declined.err()).contains(consequence, "[y/N]", "nothing was changed");
         }
-        assertThat(json(kvctl("cluster", "plan", "-o", "json")).get("ringVersion").getAsLong())
+        assertThat(json(kvctl("cluster", "plan", "-o", "json"))
+                        .get("ringVersion")
+                        .getAsLong())
                 .isEqualTo(2);
         assertThat(typing("y\n", command).exitCode()).isZero();
 

@@ -260,9 +260,10 @@ final class FakeBuckets implements AutoCloseable {
                 .setId("n1")
                 .setAdminAddress(adminAddress.isEmpty() ? endpoint() : adminAddress)
                 .setReachable(true);
-        buckets.forEach(
-                (name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId())
-.setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
+        buckets.forEach((name, bucket) -> topology.addBucketsBuilder()
+                .setName(name)
+                .setId(bucket.getId())
+                .setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
                 .setTime(Timestamps.fromMillis(System.currentTimeMillis() + 1000 * secondsAhead))

@@ -76,7 +76,8 @@ class LinkCommandsTest {
 
     @Test
     void removeEndsTheNamedLink() {
-        Run declined = Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint()), "n\n", true, "link", "remove", "west");
+        Run declined =
+                Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint()), "n\n", true, "link", "remove", "west");
         assertThat(declined.exitCode()).isEqualTo(6);
         assertThat(kvctl("link remove west -o json").out()).isEqualTo("{\"name\":\"west\",\"ringVersion\":8}\n");
         assertThat(cluster.changes)

@@ -96,7 +96,9 @@ final class BulkData {
                         entry.versioned().siblings().stream()
                                 .map(value -> new Value(
                                         Integer.parseInt(value.value()),
-                                        value.expireTime() == null ? 0 : value.expireTime().getEpochSecond()))
+                                        value.expireTime() == null
+                                                ? 0
+                                                : value.expireTime().getEpochSecond()))
                                 .sorted(Comparator.comparingInt(Value::number))
                                 .toList()));
         return content;
@@ -126,7 +128,8 @@ final class BulkData {
     /** A word that begins with {@code @} names a file or folder of the test. */
     Ended kvctl(String command) {
         return cluster.kvctl(Stream.of(command.split(" ", -1))
-                .map(word -> word.startsWith("@") ? folder.resolve(word.substring(1)).toString() : word)
+                .map(word ->
+                        word.startsWith("@") ? folder.resolve(word.substring(1)).toString() : word)
                 .toArray(String[]::new));
     }
 

@@ -42,7 +42,8 @@ final class BulkTrial {
         this.data = data;
         this.random = new Random(seed);
         this.replay = "repeat with ./mvnw verify -pl integration-tests -am -Dtest=none"
- + " -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=IncrementalBackupIT -Dseed=" + seed;
+                + " -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=IncrementalBackupIT -Dseed="
+                + seed;
     }
 
     void check() throws IOException, InterruptedException {

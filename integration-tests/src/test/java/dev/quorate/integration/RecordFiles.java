@@ -26,7 +26,9 @@ final class RecordFiles {
     }
 
     private static List<Path> runs(Path data) throws IOException {
-        return of(data).stream().filter(file -> file.toString().endsWith(".run")).toList();
+        return of(data).stream()
+                .filter(file -> file.toString().endsWith(".run"))
+                .toList();
     }
 
     static void shortenRuns(Path data) throws IOException {

@@ -145,9 +145,16 @@ final class BackupRestoreCommand extends KvctlCommand {
                     say("continuing after " + Quantities.count(keysBefore, "key"));
                     total.same(keysBefore);
                 }
-                String all = Quantities.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
+                String all =
+                        Quantities.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
                 BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
-                new RestoreWriter(forWrites(cluster, buckets, changed), empty, writer, () -> connect(endpoints), pace, total)
+                new RestoreWriter(
+                                forWrites(cluster, buckets, changed),
+                                empty,
+                                writer,
+                                () -> connect(endpoints),
+                                pace,
+                                total)
                         .write(
                                 pieces.stream()
                                         .filter(piece -> !journal.isDone(piece))
@@ -201,7 +208,12 @@ final class BackupRestoreCommand extends KvctlCommand {
 
     /** @return the names in the backup of the buckets that are missing or empty here */
     private Set<String> check(
-            BackupChain chain, List<Piece> pieces, List<Endpoint> endpoints, TimedTopology topology, RestoreJournal journal, Workers workers)
+            BackupChain chain,
+            List<Piece> pieces,
+            List<Endpoint> endpoints,
+            TimedTopology topology,
+            RestoreJournal journal,
+            Workers workers)
             throws IOException, InterruptedException {
         Demands demands = new Demands(topology.now());
         chain.verify(pieces, workers, demands::add);
@@ -242,7 +254,9 @@ final class BackupRestoreCommand extends KvctlCommand {
         List<Bucket> reconfigured = reconfigured(buckets);
         // Settings that are kept stay out of the journal, so that a later run does not undo a change of them.
         journal.begin(buckets.values().stream()
-                .map(bucket -> reconfigured.contains(bucket) ? bucket : bucket.toBuilder().clearSettings().build())
+                .map(bucket -> reconfigured.contains(bucket)
+                        ? bucket
+                        : bucket.toBuilder().clearSettings().build())
                 .toList());
         for (Bucket bucket : reconfigured) {
             pace.patiently(() -> {

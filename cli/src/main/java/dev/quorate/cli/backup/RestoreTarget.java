@@ -58,8 +58,8 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         } while (!request.getPageToken().isEmpty() && (keys == 0 || System.nanoTime() - startNanos < COUNT_NANOS));
         if (keys > 0) {
             throw CommandFailure.precondition(
-                    name + " has " + (request.getPageToken().isEmpty() ? "" : "at least ") + Quantities.count(keys, "key")
-                            + "; nothing was written",
+                    name + " has " + (request.getPageToken().isEmpty() ? "" : "at least ")
+                            + Quantities.count(keys, "key") + "; nothing was written",
                     "restore it under another name with --bucket " + saved.getName()
                             + " --as NAME; or add --resume, if these keys are from an" + " interrupted restore");
         }

@@ -19,7 +19,8 @@ record SettingsChange(BucketSettings before, BucketSettings after) {
     /** For example {@code --ttl none instead of 30m}. */
     String text() {
         return changed().stream()
-                .map(option -> option + " " + options(after).get(option) + " instead of " + options(before).get(option))
+                .map(option -> option + " " + options(after).get(option) + " instead of "
+                        + options(before).get(option))
                 .collect(Collectors.joining(", "));
     }
 

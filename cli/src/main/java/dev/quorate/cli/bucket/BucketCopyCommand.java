@@ -93,7 +93,9 @@ final class BucketCopyCommand extends KvctlCommand {
             description = "A certificate with its key, for the cluster that has TO.")
     private @Nullable Path toCertificate;
 
-    @Option(names = "--overwrite", description = "Replace other values or expiries that TO holds for a key. Default: keep them.")
+    @Option(
+            names = "--overwrite",
+            description = "Replace other values or expiries that TO holds for a key. Default: keep them.")
     private boolean overwrite;
 
     @Option(
@@ -195,7 +197,8 @@ final class BucketCopyCommand extends KvctlCommand {
     }
 
     /** @return TO */
-    private Topology.Bucket prepare(TimedTopology sourceCluster, TimedTopology targetCluster, List<Endpoint> targetNodes)
+    private Topology.Bucket prepare(
+            TimedTopology sourceCluster, TimedTopology targetCluster, List<Endpoint> targetNodes)
             throws InterruptedException {
         Topology source = sourceCluster.topology();
         Topology target = targetCluster.topology();
@@ -215,7 +218,8 @@ final class BucketCopyCommand extends KvctlCommand {
                 && !undelete
                 && type == TypeName.linearizable
                 && (copy == null || copy.getType() == original.getType())) {
-            return prepareLinearizable(new FirstVersions(original.getFirstVersion(), source.getEpoch()), copy, targetNodes);
+            return prepareLinearizable(
+                    new FirstVersions(original.getFirstVersion(), source.getEpoch()), copy, targetNodes);
         }
         if (copy == null) {
             String create = "kvctl bucket create " + to + (type == TypeName.siblings ? "" : " --type " + type);
@@ -230,7 +234,8 @@ final class BucketCopyCommand extends KvctlCommand {
         return copy;
     }
 
-    private Topology.Bucket prepareLinearizable(FirstVersions versions, Topology.@Nullable Bucket copy, List<Endpoint> targetNodes)
+    private Topology.Bucket prepareLinearizable(
+            FirstVersions versions, Topology.@Nullable Bucket copy, List<Endpoint> targetNodes)
             throws InterruptedException {
         if (copy == null) {
             try (AdminConnection admin =
@@ -271,7 +276,8 @@ final class BucketCopyCommand extends KvctlCommand {
             throws InterruptedException {
         long reportedAtNanos = System.nanoTime();
         while (!position.isComplete()) {
-            ScanResponse page = source.scan(request.setPageToken(position.token()).build());
+            ScanResponse page =
+                    source.scan(request.setPageToken(position.token()).build());
             for (int key = 0; key < page.getEntriesCount(); key++) {
                 bulk.awaitTurn();
             }

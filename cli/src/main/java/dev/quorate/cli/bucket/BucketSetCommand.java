@@ -1,11 +1,11 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.cluster.StageReplicasCommand;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
@@ -97,7 +97,8 @@ final class BucketSetCommand extends StageReplicasCommand {
                     terminal(),
                     seconds == 0
                             ? "The change feed of bucket " + name + " is deleted, and all its cursors expire."
-                            : "The change feed of bucket " + name + " loses its older changes, and cursors that need them expire.");
+                            : "The change feed of bucket " + name
+                                    + " loses its older changes, and cursors that need them expire.");
         }
     }
 

@@ -60,7 +60,8 @@ public final class BulkDelete {
             if (!dryRun && found.get() > 0) {
                 confirm(terminal, prefix.isEmpty() ? name : "yes");
                 Row.Origin origin = new Row.Origin(name, 0);
-                try (RowWriters writers = new RowWriters(RowWriters.DEFAULT_THREADS, connections, new BulkWriter(ReadBack.UNREPAIRED), tally)) {
+                try (RowWriters writers = new RowWriters(
+                        RowWriters.DEFAULT_THREADS, connections, new BulkWriter(ReadBack.UNREPAIRED), tally)) {
                     Progress.during(terminal, () -> line(tally) + pace.remark(), () -> {
                         bucket.scan(cluster, prefix, true, entry -> {
                             bulk.awaitTurn();

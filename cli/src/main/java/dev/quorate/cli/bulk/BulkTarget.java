@@ -19,7 +19,11 @@ public final class BulkTarget {
     private final AtomicLong checkedLifeSeconds = new AtomicLong();
 
     private BulkTarget(
-            TimedTopology cluster, BulkBucket bucket, OtherValues policy, CopyWrites.LongLife longLife, boolean permanent) {
+            TimedTopology cluster,
+            BulkBucket bucket,
+            OtherValues policy,
+            CopyWrites.LongLife longLife,
+            boolean permanent) {
         boolean exact = Levels.allowExactExpiry(cluster.topology());
         this.cluster = cluster;
         this.bucket = bucket;

@@ -46,7 +46,8 @@ public final class BulkWriter {
      * @return the number of keys for which that was not possible
      */
     public long settle(List<Endpoint> endpoints, Duration timeout) throws InterruptedException {
-        try (RotatingConnection cluster = new RotatingConnection(endpoints, timeout, Pace.retrying(RETRIES_OF_DOUBTS))) {
+        try (RotatingConnection cluster =
+                new RotatingConnection(endpoints, timeout, Pace.retrying(RETRIES_OF_DOUBTS))) {
             return doubts.settle(cluster);
         }
     }

@@ -119,7 +119,8 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                     update.addAddExpireTimes(item.getExpireTime());
                 }
                 if (Comparison.endsLater(present.getOrDefault(item.getValue(), item), item)) {
-                    // An add alone replaces only the copy that its coordinator has. A removal reads the other owners first.
+                    // An add alone replaces only the copy that its coordinator has. A removal reads the other owners
+                    // first.
                     update.addRemove(item.getValue());
                 }
             }

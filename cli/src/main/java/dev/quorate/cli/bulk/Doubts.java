@@ -52,8 +52,11 @@ final class Doubts {
     synchronized long settle(RotatingConnection cluster) throws InterruptedException {
         AtomicLong left = new AtomicLong(forgotten);
         for (Map.Entry<BulkTarget, Map<ByteString, Row>> kept : rows.entrySet()) {
-            RowBatch batch =
-                    new RowBatch(kept.getKey(), List.copyOf(kept.getValue().values()), ReadBack.ALL_OWNERS, new Tally(message -> {}));
+            RowBatch batch = new RowBatch(
+                    kept.getKey(),
+                    List.copyOf(kept.getValue().values()),
+                    ReadBack.ALL_OWNERS,
+                    new Tally(message -> {}));
             try {
                 cluster.patiently(batch::attempt);
             } catch (CommandFailure ownerAway) {

@@ -194,8 +194,7 @@ public final class ImportCommand extends KvctlCommand {
             bulk.awaitTurn();
             BulkTarget target = checks.admit(row);
             if (target != null && dryRun) {
-                tally.count(
-                        Comparison.living(row.values(), target.now()).isEmpty() ? Outcome.ABSENT : Outcome.WRITTEN);
+                tally.count(Comparison.living(row.values(), target.now()).isEmpty() ? Outcome.ABSENT : Outcome.WRITTEN);
             } else if (target != null) {
                 writers.add(target, row);
             }

@@ -127,7 +127,12 @@ final class RowBatch {
         List<KeyWrite> writes = new ArrayList<>();
         read(cluster, open, (key, held) -> plan(key, held, writes));
         write(cluster, writes);
-        read(cluster, open().stream().filter(key -> key.needsCheck && key.error == null).toList(), this::check);
+        read(
+                cluster,
+                open().stream()
+                        .filter(key -> key.needsCheck && key.error == null)
+                        .toList(),
+                this::check);
         List<KeyState> left = open();
         if (!left.isEmpty()) {
             throw failure(left.get(0));
@@ -144,12 +149,15 @@ final class RowBatch {
         Instant now = target.now();
         List<KeyWrite> writes = new ArrayList<>();
         for (KeyState key : keys) {
-            Collection<Sibling> wanted = Comparison.living(key.row.values(), now).values();
+            Collection<Sibling> wanted =
+                    Comparison.living(key.row.values(), now).values();
             if (target.writes().canCreate(wanted.size())) {
                 key.purpose = Purpose.CREATE;
                 key.unansweredWrites = 1;
                 writes.add(new KeyWrite(
-                        key, target.writes().creation(key.row.key(), wanted.iterator().next(), now)));
+                        key,
+                        target.writes()
+                                .creation(key.row.key(), wanted.iterator().next(), now)));
             }
         }
         return writes;
@@ -258,7 +266,10 @@ final class RowBatch {
             return write.getUpdateSet().getRemoveCount() > 0
                     && !answer.getUpdateSet().getReport().getOverwrote();
         }
-        return !(write.hasPut() ? answer.getPut().getReport() : answer.getDelete().getReport()).getOverwrote();
+        return !(write.hasPut()
+                        ? answer.getPut().getReport()
+                        : answer.getDelete().getReport())
+                .getOverwrote();
     }
 
     private void check(KeyState key, GetResponse held) {

@@ -81,7 +81,8 @@ final class RowChecks {
     /** The sources have turned each time to live into a time by this machine's clock, and a row does not say which of the two it had. */
     private void requireRightClock(Row row) {
         Duration error = cluster.clockError();
-        if (error.abs().compareTo(LARGEST_CLOCK_ERROR) > 0 && row.values().stream().anyMatch(Sibling::hasExpireTime)) {
+        if (error.abs().compareTo(LARGEST_CLOCK_ERROR) > 0
+                && row.values().stream().anyMatch(Sibling::hasExpireTime)) {
             throw CommandFailure.precondition(
                     row.origin() + ": the row expires, and the clock of this machine is "
                             + Quantities.duration(error.abs().toMillis())
@@ -103,12 +104,14 @@ final class RowChecks {
         }
         return targets.computeIfAbsent(
                 chosen != null ? chosen : row.bucket().isEmpty() ? "default" : row.bucket(),
-                name -> BulkTarget.ofImport(cluster, BulkBucket.named(
-                        cluster.topology(),
-                        name,
-                        "choose another with --bucket, or create it: "
-                                + options.inSameCluster("kvctl bucket create " + name
-                                        + (row.type() == null ? "" : " --type " + row.type())))));
+                name -> BulkTarget.ofImport(
+                        cluster,
+                        BulkBucket.named(
+                                cluster.topology(),
+                                name,
+                                "choose another with --bucket, or create it: "
+                                        + options.inSameCluster("kvctl bucket create " + name
+                                                + (row.type() == null ? "" : " --type " + row.type())))));
     }
 
     private @Nullable String refusal(Row row, BulkBucket bucket) {

@@ -58,7 +58,8 @@ final class RowWriters implements AutoCloseable {
         try (RotatingConnection cluster = connections.get()) {
             for (var taken = lane.take(); !taken.isEmpty() && failure.get() == null; taken = lane.take()) {
                 for (Map.Entry<BulkTarget, Map<ByteString, Row>> rows : taken.entrySet()) {
-                    writer.store(cluster, rows.getKey(), List.copyOf(rows.getValue().values()), tally);
+                    writer.store(
+                            cluster, rows.getKey(), List.copyOf(rows.getValue().values()), tally);
                 }
             }
         } catch (InterruptedException | RuntimeException | Error e) {

@@ -1,9 +1,8 @@
 package dev.quorate.cli.cert;
 
-import picocli.CommandLine.Mixin;
-import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.NewFile;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Creates an authority, or replaces one in two steps. */
@@ -69,7 +69,8 @@ final class CertCaCommand extends CertCommand {
             if (all.trusted().size() > 1) {
                 confirmation.ask(
                         terminal(),
-                        "The old authorities leave " + removeOld + ". Nodes with that file refuse the certificates that they issued.");
+                        "The old authorities leave " + removeOld
+                                + ". Nodes with that file refuse the certificates that they issued.");
             }
             replace(file, all.withoutOthers());
             all.trusted().stream()

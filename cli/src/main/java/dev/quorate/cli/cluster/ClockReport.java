@@ -17,9 +17,7 @@ public final class ClockReport {
             return sign + amount + " ms";
         }
         return sign
-                + (amount < 60_000
-                        ? String.format(Locale.ROOT, "%.1f s", amount / 1e3)
-                        : Quantities.duration(amount));
+                + (amount < 60_000 ? String.format(Locale.ROOT, "%.1f s", amount / 1e3) : Quantities.duration(amount));
     }
 
     public static void addTo(JsonObject json, NodeClock clock) {

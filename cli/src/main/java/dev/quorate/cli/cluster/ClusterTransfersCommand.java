@@ -45,7 +45,9 @@ public final class ClusterTransfersCommand extends KvctlCommand {
                 if (options().json()) {
                     printJson(json(transfers));
                 } else {
-                    watching.print(options(), losses.stream().map(line -> line + "\n").collect(Collectors.joining()) + text(transfers));
+                    watching.print(
+                            options(),
+                            losses.stream().map(line -> line + "\n").collect(Collectors.joining()) + text(transfers));
                     if (!watching.on()) {
                         transfers.silent().forEach((node, problem) -> say(node + " does not answer: " + problem));
                     }

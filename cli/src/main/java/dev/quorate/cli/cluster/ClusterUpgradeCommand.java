@@ -1,11 +1,11 @@
 package dev.quorate.cli.cluster;
 
-import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -92,8 +92,11 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
                     + " the room waits, and 'kvctl cluster status' shows the progress.");
         }
         if (!yes) {
-            Confirmation.require(terminal(), "The cluster gets level " + upgrade.getLevel() + ".",
-                CommandFailure.usage("an upgrade cannot be undone; nothing was changed", "add --yes to confirm it"));
+            Confirmation.require(
+                    terminal(),
+                    "The cluster gets level " + upgrade.getLevel() + ".",
+                    CommandFailure.usage(
+                            "an upgrade cannot be undone; nothing was changed", "add --yes to confirm it"));
         }
     }
 }

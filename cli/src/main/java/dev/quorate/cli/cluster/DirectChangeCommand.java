@@ -1,13 +1,12 @@
 package dev.quorate.cli.cluster;
 
-import picocli.CommandLine.Mixin;
-import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.CancelMovesRequest;
@@ -20,6 +19,7 @@ import dev.quorate.proto.admin.v1.SplitSlotsRequest;
 import dev.quorate.proto.admin.v1.SplitSlotsResponse;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -143,7 +143,8 @@ abstract class DirectChangeCommand extends KvctlCommand {
         @Override
         protected ExitCode run() {
             if (confirmation.asks(terminal())) {
-                int slots = AdminConnection.once(options(), ClusterChanges::cluster).getSlots();
+                int slots =
+                        AdminConnection.once(options(), ClusterChanges::cluster).getSlots();
                 confirmation.ask(terminal(), "The " + slots + " slots of the ring become " + 2 * slots + ".");
             }
             SplitSlotsResponse split =

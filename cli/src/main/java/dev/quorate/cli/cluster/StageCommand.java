@@ -2,12 +2,11 @@ package dev.quorate.cli.cluster;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
-import java.util.ArrayList;
-import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -16,6 +15,7 @@ import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StageChangeResponse;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,7 +39,8 @@ abstract class StageCommand extends KvctlCommand {
             for (StagedChange change : changes) {
                 staged = ClusterChanges.stage(admin, change);
                 for (StagedChange former : before) {
-                    if (former.getNode().equals(change.getNode()) && !staged.getStagedList().contains(former)) {
+                    if (former.getNode().equals(change.getNode())
+                            && !staged.getStagedList().contains(former)) {
                         dropped.add(former);
                         warnOfDropped(former, change);
                     }
@@ -70,7 +71,8 @@ abstract class StageCommand extends KvctlCommand {
                 : former.getChangeCase() == change.getChangeCase()
                         ? ""
                         : "; to make both changes, commit one before you stage the other";
-        say("warning: a node has only one staged change, so this replaces '" + ClusterChanges.words(former) + "'" + advice);
+        say("warning: a node has only one staged change, so this replaces '" + ClusterChanges.words(former) + "'"
+                + advice);
     }
 
     /** Typed as {@code 4} or {@code n4}. */
@@ -176,10 +178,14 @@ abstract class StageCommand extends KvctlCommand {
         @Override
         List<StagedChange> changes(AdminConnection admin) {
             if (unsafe && !yes) {
-                String risk = "--unsafe may lose writes that " + node(dead) + " acknowledged and no remaining owner has";
-                Confirmation.require(terminal(), "At the commit, " + risk + ".", CommandFailure.usage(
-                        risk + "; nothing was staged",
-                        "start the other owners again; if they are lost too, add --yes to accept the loss"));
+                String risk =
+                        "--unsafe may lose writes that " + node(dead) + " acknowledged and no remaining owner has";
+                Confirmation.require(
+                        terminal(),
+                        "At the commit, " + risk + ".",
+                        CommandFailure.usage(
+                                risk + "; nothing was staged",
+                                "start the other owners again; if they are lost too, add --yes to accept the loss"));
             }
             return List.of(of(dead).setReplace(StagedChange.Replace.newBuilder()
                             .setBy(by.isEmpty() ? "" : node(by))

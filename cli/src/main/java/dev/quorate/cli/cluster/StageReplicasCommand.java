@@ -1,10 +1,8 @@
 package dev.quorate.cli.cluster;
 
-import dev.quorate.cli.connect.ClusterChanges;
-import java.util.List;
-import java.util.ArrayList;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -14,6 +12,8 @@ import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.StageReplicasRequest;
 import dev.quorate.proto.admin.v1.StageReplicasResponse;
 import dev.quorate.proto.admin.v1.StagedReplicas;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

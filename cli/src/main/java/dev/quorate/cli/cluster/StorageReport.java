@@ -23,9 +23,7 @@ public record StorageReport(GetNodeStatusResponse status) {
 
     /** The column DISK. */
     public String disk() {
-        return status.hasDiskUsage()
-                ? Quantities.bytes(status.getDiskUsage().getInUseBytes())
-                : "-";
+        return status.hasDiskUsage() ? Quantities.bytes(status.getDiskUsage().getInUseBytes()) : "-";
     }
 
     /** The column DISK of {@code cluster status}, where scripts expect whole KiB or MiB, and the data file from a node of an earlier release. */

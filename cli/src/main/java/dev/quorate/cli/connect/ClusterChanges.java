@@ -1,7 +1,5 @@
 package dev.quorate.cli.connect;
 
-import dev.quorate.proto.admin.v1.Growth;
-import java.util.ArrayList;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Quantities;
@@ -12,11 +10,13 @@ import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
 import dev.quorate.proto.admin.v1.GetPlanRequest;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.Growth;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StageChangeResponse;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -80,7 +80,8 @@ public final class ClusterChanges {
             effects.add("The ring gets " + growth.getReplicasAfter() + " replicas.");
         }
         growth.getRaisesList()
-                .forEach(raise -> effects.add("Bucket " + raise.getBucket() + " gets N=" + raise.getAfter().getN() + "."));
+                .forEach(raise -> effects.add("Bucket " + raise.getBucket() + " gets N="
+                        + raise.getAfter().getN() + "."));
         return effects;
     }
 
@@ -115,7 +116,9 @@ public final class ClusterChanges {
                 + (plan.getPinnedCount() == 0 ? "" : ", " + plan.getPinnedCount() + " in progress continue")
                 + (plan.getDroppedCount() == 0 ? "" : ", " + plan.getDroppedCount() + " are cancelled")
                 + (plan.getBytesPerSlot() == 0 ? "" : ", " + Quantities.bytes(plan.getBytes()))
-                + (plan.getMillis() < 0 || plan.getBytesPerSlot() == 0 ? "" : ", about " + Quantities.duration(plan.getMillis()))
+                + (plan.getMillis() < 0 || plan.getBytesPerSlot() == 0
+                        ? ""
+                        : ", about " + Quantities.duration(plan.getMillis()))
                 + "; largest imbalance " + percent(imbalance(plan, false)) + " now, "
                 + percent(imbalance(plan, true)) + " afterwards";
     }
@@ -148,7 +151,8 @@ public final class ClusterChanges {
                                         ? "all other nodes"
                                         : change.getReplace().getBy())
                                 + (change.getReplace().getUnsafe() ? ", unsafely" : "");
-                    case WEIGHT -> "gets weight " + Quantities.decimal(change.getWeight().getWeight());
+                    case WEIGHT ->
+                        "gets weight " + Quantities.decimal(change.getWeight().getWeight());
                     case RELABEL -> "gets " + labels(change.getRelabel());
                     case CHANGE_NOT_SET -> "changes in a way that this kvctl does not know";
                 };

@@ -56,7 +56,8 @@ public final class Pace {
      * @return how many requests may run at the same time
      */
     public int threads(int most) {
-        CommandFailure.require(parallel >= 1 && parallel <= most, "--parallel must be 1 to " + most + ", not " + parallel);
+        CommandFailure.require(
+                parallel >= 1 && parallel <= most, "--parallel must be 1 to " + most + ", not " + parallel);
         CommandFailure.require(retries >= 0, "--retries must not be negative");
         bytesPerSecond = limit == null ? 0 : ByteRate.parse(limit, "50MiB");
         return parallel;

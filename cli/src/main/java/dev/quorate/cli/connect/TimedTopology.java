@@ -21,7 +21,8 @@ public record TimedTopology(Topology topology, Limits limits, Duration clockErro
         Instant asked = Instant.now();
         GetTopologyResponse answer = cluster.call(Effect.READS, Stubs::getTopology);
         Instant answered = Instant.now();
-        Instant told = Instant.ofEpochSecond(answer.getTime().getSeconds(), answer.getTime().getNanos());
+        Instant told = Instant.ofEpochSecond(
+                answer.getTime().getSeconds(), answer.getTime().getNanos());
         boolean wrong =
                 answer.hasTime() && (told.isBefore(asked.minus(TOLERANCE)) || told.isAfter(answered.plus(TOLERANCE)));
         // Most of a first call goes into connecting, so the node has read its clock near the end.

@@ -2,12 +2,11 @@ package dev.quorate.cli.dev;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
-import picocli.CommandLine.Mixin;
-import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauses;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

@@ -1,9 +1,9 @@
 package dev.quorate.cli.hints;
 
-import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -112,9 +112,13 @@ abstract class HintsCommand extends KvctlCommand {
         @Override
         protected ExitCode run() {
             if (!yes) {
-                Confirmation.require(terminal(), "The hints for " + owner + " are deleted, which may lose acknowledged writes.", CommandFailure.usage(
-                        "deleting the hints for " + owner + " may lose acknowledged writes; nothing was deleted",
-                        "wait until they are delivered: kvctl hints wait " + owner + "; or add --yes"));
+                Confirmation.require(
+                        terminal(),
+                        "The hints for " + owner + " are deleted, which may lose acknowledged writes.",
+                        CommandFailure.usage(
+                                "deleting the hints for " + owner
+                                        + " may lose acknowledged writes; nothing was deleted",
+                                "wait until they are delivered: kvctl hints wait " + owner + "; or add --yes"));
             }
             PurgeHintsRequest request =
                     PurgeHintsRequest.newBuilder().setOwner(owner).build();

@@ -1,9 +1,5 @@
 package dev.quorate.cli.node;
 
-import dev.quorate.proto.admin.v1.CompactNodeResponse;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.time.Instant;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.StorageReport;
@@ -15,10 +11,14 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.CompactNodeRequest;
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.Member;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,7 +72,11 @@ public final class NodeCompactCommand extends KvctlCommand {
                             ? status(admin, member)
                             : awaitEnd(admin, member, before.status().getBoot());
                     table.row(
-                            member.getId(), after.data(), before.disk(), after.disk(), noWait ? "started" : waiting.result());
+                            member.getId(),
+                            after.data(),
+                            before.disk(),
+                            after.disk(),
+                            noWait ? "started" : waiting.result());
                     json.addProperty(
                             "diskInUseBytesBefore",
                             before.status().getDiskUsage().getInUseBytes());

@@ -27,15 +27,18 @@ record WaitingReport(List<WaitingData> waiting, Instant countedAt) {
         return waiting.isEmpty()
                 ? "complete"
                 : "merged, "
-                        + Quantities.bytes(waiting.stream().mapToLong(WaitingData::getBytes).sum())
+                        + Quantities.bytes(waiting.stream()
+                                .mapToLong(WaitingData::getBytes)
+                                .sum())
                         + " not freed yet";
     }
 
     /** One for each cause. */
     List<String> lines(String node, Instant now) {
         return waiting.stream()
-                .map(data -> node + " keeps " + (data.getEstimated() ? "about " : "") + Quantities.bytes(data.getBytes())
-                        + " in " + Quantities.count(data.getRecords(), "record") + cause(data) + ". " + end(data, now))
+                .map(data -> node + " keeps " + (data.getEstimated() ? "about " : "")
+                        + Quantities.bytes(data.getBytes()) + " in " + Quantities.count(data.getRecords(), "record")
+                        + cause(data) + ". " + end(data, now))
                 .toList();
     }
 
@@ -79,7 +82,8 @@ record WaitingReport(List<WaitingData> waiting, Instant countedAt) {
         json.addProperty("bytes", data.getBytes());
         json.addProperty("estimated", data.getEstimated());
         if (data.getHeldUpBy().isEmpty()) {
-            json.addProperty("until", until(data).truncatedTo(ChronoUnit.SECONDS).toString());
+            json.addProperty(
+                    "until", until(data).truncatedTo(ChronoUnit.SECONDS).toString());
         } else {
             json.addProperty("heldUpBy", data.getHeldUpBy());
         }

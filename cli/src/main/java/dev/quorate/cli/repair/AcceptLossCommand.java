@@ -1,10 +1,10 @@
 package dev.quorate.cli.repair;
 
-import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.AcceptLossRequest;
@@ -71,9 +71,11 @@ public final class AcceptLossCommand extends KvctlCommand {
         }
         if (!yes) {
             String problem = node + " may have lost the only copy of " + Losses.text(loss);
-            Confirmation.require(terminal(), problem + ". These keys will count as absent.", CommandFailure.usage(
-                    problem + "; nothing was changed",
-                    "add --yes to let these keys count as absent"));
+            Confirmation.require(
+                    terminal(),
+                    problem + ". These keys will count as absent.",
+                    CommandFailure.usage(
+                            problem + "; nothing was changed", "add --yes to let these keys count as absent"));
         }
         return admin.callAt(address, stubs -> stubs.repair().acceptLoss(AcceptLossRequest.getDefaultInstance()))
                 .getAccepted();

@@ -1,15 +1,15 @@
 package dev.quorate.cli.user;
 
-import picocli.CommandLine.Mixin;
-import dev.quorate.cli.terminal.Confirmation;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.DeleteUserRequest;
 import dev.quorate.proto.admin.v1.User;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Prints the rights that the user had, so that a mistake can be undone. */
 @Command(

@@ -1,9 +1,8 @@
 package dev.quorate.cli.user;
 
-import picocli.CommandLine.Mixin;
-import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.cli.terminal.NewToken;
@@ -14,6 +13,7 @@ import dev.quorate.proto.admin.v1.RevokeTokenResponse;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The two steps of a rotation. */

@@ -57,12 +57,20 @@ class ComparisonTest {
 
     @Test
     void anAnswerWithOnlySomeValuesIsNeverEqual() {
-        assertThat(SECONDS.of(values("a"), holding("a").toBuilder().setPartial(true).build(), NOW))
+        assertThat(SECONDS.of(
+                        values("a"), holding("a").toBuilder().setPartial(true).build(), NOW))
                 .isEqualTo(Holding.OTHER);
     }
 
     @ParameterizedTest
-    @CsvSource({"a@5000, a@4000, true", "a, a@4000, true", "'', '', true", "a@5000, a, false", "a, a b, false", "7, 14, false"})
+    @CsvSource({
+        "a@5000, a@4000, true",
+        "a, a@4000, true",
+        "'', '', true",
+        "a@5000, a, false",
+        "a, a b, false",
+        "7, 14, false"
+    })
     void aWriteHasReplacedAKeyUnlessSomethingIsLeftOrLivesLonger(String row, String key, boolean expected) {
         assertThat(SECONDS.isReplaced(values(row), holding(key), NOW)).isEqualTo(expected);
     }

@@ -46,7 +46,8 @@ class CopyWritesTest {
 
     @Test
     void aSetTakesTwoWritesHoweverManyExpiriesItHas() {
-        List<Sibling> items = new ArrayList<>(List.of(Sibling.newBuilder().setValue(WORD).build()));
+        List<Sibling> items =
+                new ArrayList<>(List.of(Sibling.newBuilder().setValue(WORD).build()));
         for (int number = 1; number < 1000; number++) {
             items.add(item("item" + number, number));
         }
@@ -89,11 +90,16 @@ class CopyWritesTest {
     }
 
     private static Sibling item(String value, int seconds) {
-        return living(seconds).toBuilder().setValue(ByteString.copyFromUtf8(value)).build();
+        return living(seconds).toBuilder()
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
     }
 
     private static BulkBucket bucket(TypeName type) {
-        return new BulkBucket(Topology.Bucket.newBuilder().setName("passes").setType(type.type()).build());
+        return new BulkBucket(Topology.Bucket.newBuilder()
+                .setName("passes")
+                .setType(type.type())
+                .build());
     }
 
     private static WriteOptions replacing(Sibling present, boolean namesTimes) {

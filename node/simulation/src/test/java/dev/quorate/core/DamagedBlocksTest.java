@@ -319,10 +319,15 @@ class DamagedBlocksTest {
                 Bytes.EMPTY,
                 Consistency.DEFAULT,
                 OptionalInt.empty());
-        var scanned = one.node(only).core().router().scan(scan, Duration.ofSeconds(10)).toCompletableFuture();
+        var scanned = one.node(only)
+                .core()
+                .router()
+                .scan(scan, Duration.ofSeconds(10))
+                .toCompletableFuture();
         one.pass(Duration.ofSeconds(1));
         assertThat(scanned).as("long before its deadline").isDone();
-        assertThat(scanned.join().<Failure.Kind>match(page -> null, Failure::kind)).isEqualTo(Failure.Kind.RECORD_CORRUPT);
+        assertThat(scanned.join().<Failure.Kind>match(page -> null, Failure::kind))
+                .isEqualTo(Failure.Kind.RECORD_CORRUPT);
 
         CompletionStage<LostKeys.LossReport> accepted =
                 one.node(only).core().shard().replica().lost().accept();

@@ -106,7 +106,9 @@ class LostTablesTest {
     @Test
     void aCursorExpiresInsteadOfSkippingTheLostChanges() {
         assertThat(afterAllLogsAreLost(true).refusal()).isEqualTo(Failure.Kind.CURSOR_EXPIRED);
-        assertThat(afterAllLogsAreLost(false).catchUp()).as("the change is skipped").isEmpty();
+        assertThat(afterAllLogsAreLost(false).catchUp())
+                .as("the change is skipped")
+                .isEmpty();
     }
 
     @Test

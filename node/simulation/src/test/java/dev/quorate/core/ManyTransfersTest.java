@@ -31,10 +31,7 @@ class ManyTransfersTest {
     private static final NodeId FOURTH = new NodeId(4);
 
     private final ManualCluster cluster = new ManualCluster(RingState.of(SlotTable.of(
-            1,
-            LOG2_SLOTS,
-            CoreNode.members(4),
-            Collections.nCopies(SLOTS, List.of(FIRST, SECOND, new NodeId(3))))));
+            1, LOG2_SLOTS, CoreNode.members(4), Collections.nCopies(SLOTS, List.of(FIRST, SECOND, new NodeId(3))))));
 
     @BeforeEach
     void write() {
@@ -118,14 +115,15 @@ class ManyTransfersTest {
         assertThat(transfers(FIRST)).extracting(TransferStatus::state).containsExactly(State.SCAN);
 
         cluster.separate((from, to) -> from == FOURTH.number() && to == FIRST.number());
-        cluster.commit(edit -> edit.plan(Move.MoveKind.MOVE, 1, 1, SECOND, FOURTH)
-                .plan(Move.MoveKind.MOVE, 2, 1, SECOND, FOURTH));
+        cluster.commit(edit ->
+                edit.plan(Move.MoveKind.MOVE, 1, 1, SECOND, FOURTH).plan(Move.MoveKind.MOVE, 2, 1, SECOND, FOURTH));
         cluster.allAdoptTheRing();
         cluster.pass(Duration.ofMillis(600));
         assertThat(transfers(SECOND)).extracting(TransferStatus::state).containsExactly(State.SCAN, State.SCAN);
 
         cluster.heal();
-        cluster.releaseAllBut(message -> message.from().equals(SECOND) && message.request() instanceof PeerRequest.SyncRange);
+        cluster.releaseAllBut(
+                message -> message.from().equals(SECOND) && message.request() instanceof PeerRequest.SyncRange);
         cluster.pass(Duration.ofMillis(300));
         assertThat(records(FOURTH)).as("both places are taken").isZero();
 

@@ -2,22 +2,22 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.model.Key;
-import java.util.stream.IntStream;
-import java.util.SplittableRandom;
-import java.util.Base64;
 import dev.quorate.core.lifecycle.WaitingRecords;
 import dev.quorate.core.lifecycle.WaitingRecords.Cause;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.LifecycleRules;
-import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Move;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A node can tell which of its records only wait for their removal, and for how long. */
@@ -71,7 +71,8 @@ class WaitingRecordsTest {
         world.put(VALUE, LIFE);
         world.cluster.pass(Duration.ofSeconds(10));
 
-        assertThat(only(Cause.CHANGE_FEED, world.b).longestWait()).isBetween(Duration.ofHours(24), Duration.ofHours(25));
+        assertThat(only(Cause.CHANGE_FEED, world.b).longestWait())
+                .isBetween(Duration.ofHours(24), Duration.ofHours(25));
     }
 
     @Test
@@ -91,7 +92,8 @@ class WaitingRecordsTest {
                 .mapToObj(key -> "k" + key)
                 .filter(key -> partOf(key) == partOf(LifecycleWorld.KEY))
                 .limit(60)
-                .forEach(key -> ClientCalls.wrote(world.cluster, world.a, world.request(key, large, Bytes.EMPTY, LIFE, Mode.STRICT)));
+                .forEach(key -> ClientCalls.wrote(
+                        world.cluster, world.a, world.request(key, large, Bytes.EMPTY, LIFE, Mode.STRICT)));
         world.cluster.pass(LIFE.plusSeconds(1));
 
         WaitingRecords waiting = only(Cause.COLLECTION, world.b);
@@ -101,7 +103,10 @@ class WaitingRecordsTest {
 
     /** The survey reads one page in each 64th of the hashes. */
     private int partOf(String key) {
-        return world.replica(world.b).keyspace().hash(new Key(world.key().bucketId(), Bytes.utf8(key))).slot(6);
+        return world.replica(world.b)
+                .keyspace()
+                .hash(new Key(world.key().bucketId(), Bytes.utf8(key)))
+                .slot(6);
     }
 
     /** Compression leaves three quarters of it. */

@@ -2,28 +2,28 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.simulation.world.Tuning;
-import dev.quorate.simulation.world.Subject;
-import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.version.VersionRules;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.replica.ChangeRules;
-import dev.quorate.core.ring.RingVersion;
-import dev.quorate.core.topology.RegisterRules;
-import org.junit.jupiter.api.BeforeEach;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientChanges.ChangesAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.replica.ChangeRules;
+import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
+import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.topology.RegisterRules;
+import dev.quorate.core.version.VersionRules;
+import dev.quorate.simulation.world.Subject;
+import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The cursors of a bucket expire when all replicas of some of its keys are lost, and only then (changes.md X12). */
@@ -100,7 +100,8 @@ class FeedLossTest {
         assertExpired(1, 2);
     }
 
-    // ---- Planted mistakes. Each repeats a story from above, and leaves a cursor valid although keys of its bucket are lost.
+    // ---- Planted mistakes. Each repeats a story from above, and leaves a cursor valid although keys of its bucket are
+    // lost.
 
     @Test
     void aPlanThatKeepsTheFeedIsCaught() {

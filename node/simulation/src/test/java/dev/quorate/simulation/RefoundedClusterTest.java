@@ -2,13 +2,13 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.runtime.RandomSource;
-import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.RandomSource;
+import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.Fleet;

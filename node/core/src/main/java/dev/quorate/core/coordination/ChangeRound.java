@@ -167,7 +167,9 @@ final class ChangeRound {
     /** The member also restarts the feed, but that waits for the voters (X12). */
     private boolean hasLostOnlyReplicas(NodeId member, ChangesListed page) {
         LogPosition known = cursor == null ? null : cursor.positions().get(member);
-        return known != null && rules.hasLostOnlyReplicas(bucket.n(), known.logId(), page.coveredTo().logId());
+        return known != null
+                && rules.hasLostOnlyReplicas(
+                        bucket.n(), known.logId(), page.coveredTo().logId());
     }
 
     /** Why the pages must not be delivered; null if they may. */

@@ -55,7 +55,8 @@ final class ExpiryChecks {
             if (update.addExpirySeconds().size() != update.add().size()) {
                 throw ClientGate.invalid(
                         "add_expire_times",
-                        "it has " + update.addExpirySeconds().size() + " times for " + update.add().size()
+                        "it has " + update.addExpirySeconds().size() + " times for "
+                                + update.add().size()
                                 + " added items. Nothing was written: give one time for each item, or none");
             }
         }

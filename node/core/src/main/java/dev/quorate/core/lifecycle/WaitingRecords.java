@@ -45,7 +45,6 @@ public record WaitingRecords(Cause cause, long records, long bytes, boolean esti
 
     /** As an estimate for a part of the data that has so many times as many records as were read. */
     WaitingRecords scaled(double factor) {
-        return new WaitingRecords(
-                cause, Math.round(records * factor), Math.round(bytes * factor), true, longestWait);
+        return new WaitingRecords(cause, Math.round(records * factor), Math.round(bytes * factor), true, longestWait);
     }
 }

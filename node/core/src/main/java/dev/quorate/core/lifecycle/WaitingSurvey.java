@@ -81,7 +81,8 @@ public final class WaitingSurvey {
                 add(ofPage, KeyHash.fromBytes(entry.key()), record);
             }
         }
-        double factor = Math.max(1, (double) recordsOfPart / Math.max(1, page.entries().size()));
+        double factor =
+                Math.max(1, (double) recordsOfPart / Math.max(1, page.entries().size()));
         ofPage.forEach((cause, read) ->
                 found.merge(cause, page.resumeAfter() == null ? read : read.scaled(factor), WaitingRecords::plus));
     }
@@ -114,8 +115,8 @@ public final class WaitingSurvey {
     }
 
     private void completeWithAtLeast(Map<Cause, WaitingRecords> certain) {
-        certain.forEach((cause, least) ->
-                found.merge(cause, least, (sampled, counted) -> sampled.bytes() >= counted.bytes() ? sampled : counted));
+        certain.forEach((cause, least) -> found.merge(
+                cause, least, (sampled, counted) -> sampled.bytes() >= counted.bytes() ? sampled : counted));
         result.complete(found.values().stream().map(each -> each.scaled(1)).toList());
     }
 
@@ -128,7 +129,8 @@ public final class WaitingSurvey {
 
     /** Null for a record that clients can read. */
     private @Nullable WaitingRecords judge(KeyHash hash, StoredRecord record) {
-        MovingSlots.Leftover leftover = local.moving().leftovers().get(local.ownership().slot(hash));
+        MovingSlots.Leftover leftover =
+                local.moving().leftovers().get(local.ownership().slot(hash));
         if (leftover != null) {
             return one(Cause.PURGE, record, purgeDelay.minusNanos(node.clock().nanos() - leftover.sinceNanos()));
         }

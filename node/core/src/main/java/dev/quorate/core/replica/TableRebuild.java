@@ -83,7 +83,10 @@ final class TableRebuild {
                     if (last == null) {
                         continueAt(untilLeaf);
                     } else {
-                        scan(MerkleTree.leafOf(KeyHash.fromBytes(last)), range.after(last).from(), untilLeaf);
+                        scan(
+                                MerkleTree.leafOf(KeyHash.fromBytes(last)),
+                                range.after(last).from(),
+                                untilLeaf);
                     }
                 });
             }

@@ -1,12 +1,12 @@
 package dev.quorate.core.topology;
 
-import java.util.Objects;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingVersion;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -31,7 +31,8 @@ final class FeedRestarts {
     }
 
     /** The catalog for the ring that follows {@code ring}. */
-    static BucketCatalog restarted(RegisterRules rules, BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
+    static BucketCatalog restarted(
+            RegisterRules rules, BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
         return catalog.withBuckets(catalog.buckets().stream()
                 .map(bucket -> bucket.feed().isOn() && hasLostKeys.test(bucket)
                         ? bucket.withFeed(rules.afterLoss(bucket.feed(), ring))
@@ -80,7 +81,7 @@ final class FeedRestarts {
                         done.accept(new ChangeOutcome.Rejected(Objects.requireNonNullElse(
                                 proposer.obstacle(),
                                 Rejection.of(Rejection.Reason.NO_VOTER_MAJORITY)
-                                .with("voters", keeper.state().voters()))));
+                                        .with("voters", keeper.state().voters()))));
                     }
                 })
                 .begin();

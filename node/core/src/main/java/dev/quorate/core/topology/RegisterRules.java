@@ -1,10 +1,10 @@
 package dev.quorate.core.topology;
 
-import dev.quorate.core.runtime.RandomSource;
-import dev.quorate.core.ring.RingVersion;
-import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.node.GrowthRules;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.ChangeFeed;
+import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.runtime.RandomSource;
 
 /**
  * The decisions of the register on which its safety rests, each in one method, each without state; see {@code SafetyRules} for why they stand

@@ -356,17 +356,13 @@ public final class Topology {
 
     /** @param keepsId false takes the next free id instead of the bucket's */
     public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(
-                bucketChanges.create(rules.asCreated(bucket, context.random()), keepsId), timeout, done);
+        proposer.submit(bucketChanges.create(rules.asCreated(bucket, context.random()), keepsId), timeout, done);
     }
 
     /** @param freeId chooses an id that the catalog has never used, which replaces the bucket's */
     public void createBucket(
             Bucket bucket, ToIntFunction<BucketCatalog> freeId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(
-                bucketChanges.create(rules.asCreated(bucket, context.random()), false, freeId),
-                timeout,
-                done);
+        proposer.submit(bucketChanges.create(rules.asCreated(bucket, context.random()), false, freeId), timeout, done);
     }
 
     /** @param settings keeps id, n and the longest life; an {@link IllegalArgumentException} refuses the change */

@@ -171,7 +171,9 @@ final class MoveTarget {
 
     /** Whether the request comes from the old owner of a slot that this node receives. */
     boolean isPartOfCopy(NodeId from, int slot) {
-        return markers.containsKey(slot) && isToReceive(slot) && oldOwnerOf(slot).equals(from);
+        return markers.containsKey(slot)
+                && isToReceive(slot)
+                && oldOwnerOf(slot).equals(from);
     }
 
     /**

@@ -219,8 +219,7 @@ public final class Transfers implements ChangeForwarder {
             return true;
         }
         if (request instanceof PeerRequest.SyncRange page && target.isPartOfCopy(from, ownership.slot(page.first()))) {
-            target.nextPage(
-                    ownership.slot(page.first()), () -> antiEntropy.onPeerRequest(from, page, answer), answer);
+            target.nextPage(ownership.slot(page.first()), () -> antiEntropy.onPeerRequest(from, page, answer), answer);
             return true;
         }
         return false;

@@ -138,7 +138,8 @@ public final class NodeProcess implements AutoCloseable {
         Path directory = settings.storage().directory();
         NettyEventLoop loop = new NettyEventLoop(
                 "node-" + settings.label(),
-                thrown -> fatal.stopProcess("a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
+                thrown -> fatal.stopProcess(
+                        "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
         try {
             FormerData.complete(directory);
             FormerData.makeRoom(directory, directory.toFile().getUsableSpace());

@@ -299,7 +299,10 @@ public final class StatusMapping {
                         "abstaining",
                         ".")
                 + d.in(" These voters cannot store a vote, because their disks are full or overloaded: ", "full", ".");
-        return unable + (d.or("silent", "unknown").isEmpty() ? " Try again later." : " Start the missing voters, then try again.");
+        return unable
+                + (d.or("silent", "unknown").isEmpty()
+                        ? " Try again later."
+                        : " Start the missing voters, then try again.");
     }
 
     private static String ringRefused(Details d) {
@@ -307,7 +310,8 @@ public final class StatusMapping {
     }
 
     private static String adviceOnRefusedRing(Details d) {
-        return " Send the change to another node, and start " + d.or("node", "this one") + " with an empty storage.dir.";
+        return " Send the change to another node, and start " + d.or("node", "this one")
+                + " with an empty storage.dir.";
     }
 
     private static String ringNotStored(Details d) {

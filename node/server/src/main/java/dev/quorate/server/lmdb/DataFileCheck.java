@@ -85,7 +85,10 @@ final class DataFileCheck {
     /** Whether records lie in this file, as they do before their conversion. Of the three signs of that, one may be damaged. */
     boolean holdsRecords() {
         TreeRecord records = tree(Table.DATA);
-        return Stream.of(records.entries() != 0, records.root().depth() != 0, records.root().page() != -1)
+        return Stream.of(
+                                records.entries() != 0,
+                                records.root().depth() != 0,
+                                records.root().page() != -1)
                         .filter(sign -> sign)
                         .count()
                 > 1;
@@ -280,7 +283,9 @@ final class DataFileCheck {
 
     private static long transactionIn(Bytes key) {
         return key.length() == Long.BYTES
-                ? ByteBuffer.wrap(key.unsafeArray()).order(ByteOrder.nativeOrder()).getLong()
+                ? ByteBuffer.wrap(key.unsafeArray())
+                        .order(ByteOrder.nativeOrder())
+                        .getLong()
                 : -1;
     }
 }

@@ -150,7 +150,8 @@ final class DataFileRepair {
                 var unused = new TreeWalk(pages)
                         .read(
                                 check.tree(table).root(),
-                                (key, entry) -> add(copy, new TableMutation(table, key, Bytes.copyOf(pages.value(entry)))));
+                                (key, entry) ->
+                                        add(copy, new TableMutation(table, key, Bytes.copyOf(pages.value(entry)))));
             }
         }
         try (Txn<ByteBuffer> txn = copy.env.txnWrite()) {

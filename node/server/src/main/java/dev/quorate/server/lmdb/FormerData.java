@@ -34,9 +34,9 @@ public final class FormerData {
 
     private static final String LEAVERS = "left-n[0-9]*";
 
-    private static final String OWN_FILES =
-            "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + SalvageFile.NAME + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + ","
-                    + JoinedFile.SETTINGS.fileName() + "," + JoinedFile.VOTES.fileName() + "}";
+    private static final String OWN_FILES = "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + SalvageFile.NAME
+            + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + "," + JoinedFile.SETTINGS.fileName() + ","
+            + JoinedFile.VOTES.fileName() + "}";
 
     private FormerData() {}
 

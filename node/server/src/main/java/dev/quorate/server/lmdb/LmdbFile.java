@@ -47,7 +47,8 @@ final class LmdbFile {
      *
      * @param truncation null if the file has all the pages in use
      */
-    record FileHeader(int pageBytes, long lastPage, @Nullable CorruptStorageException truncation) {}
+    record FileHeader(
+            int pageBytes, long lastPage, @Nullable CorruptStorageException truncation) {}
 
     /** Throws {@link CorruptStorageException} unless both meta pages are sound. */
     static FileHeader header(Path file) throws IOException {

@@ -108,7 +108,8 @@ final class TableSums {
 
     /** Stores the sums as the last change of the transaction, and commits it. */
     void commit(MainEnvironment main, Txn<ByteBuffer> txn) {
-        List<Long> facts = Stream.of(Fact.values()).map(fact -> fact.get(main, txn)).toList();
+        List<Long> facts =
+                Stream.of(Fact.values()).map(fact -> fact.get(main, txn)).toList();
         value.clear().put(new StoredSums(txn.getId(), facts, present).encode()).flip();
         main.facts.put(txn, key, value);
         txn.commit();

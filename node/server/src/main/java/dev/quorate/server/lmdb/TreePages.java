@@ -116,7 +116,9 @@ final class TreePages implements AutoCloseable {
     List<Snapshot> snapshots() throws IOException {
         return Stream.of(read(0, pageBytes), read(pageBytes, pageBytes))
                 .map(meta -> new Snapshot(
-                        meta.getLong(TRANSACTION_AT), TreeRecord.at(meta, FREE_LIST_AT), TreeRecord.at(meta, CATALOG_AT)))
+                        meta.getLong(TRANSACTION_AT),
+                        TreeRecord.at(meta, FREE_LIST_AT),
+                        TreeRecord.at(meta, CATALOG_AT)))
                 .sorted(Comparator.comparingLong(Snapshot::transaction).reversed())
                 .toList();
     }

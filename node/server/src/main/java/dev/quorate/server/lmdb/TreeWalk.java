@@ -83,7 +83,9 @@ final class TreeWalk {
             branches++;
             for (int at = 0; at < nodes.size(); at++) {
                 Bytes first = at == 0 ? from : nodes.get(at).key();
-                Bytes end = at + 1 == nodes.size() ? endExclusive : nodes.get(at + 1).key();
+                Bytes end = at + 1 == nodes.size()
+                        ? endExclusive
+                        : nodes.get(at + 1).key();
                 visit(nodes.get(at).child(), depth - 1, first, end, reader);
             }
             return;

@@ -127,8 +127,7 @@ public final class CommitLog {
     }
 
     /** Replays the batches before the first damage, and returns whether acknowledged ones are lost. Then the caller must not keep the segments. */
-    public static boolean replayUpToDamage(LogFiles files, FormerRun former, BatchSink sink)
-            throws IOException {
+    public static boolean replayUpToDamage(LogFiles files, FormerRun former, BatchSink sink) throws IOException {
         List<CorruptStorageException> found = new ArrayList<>();
         var unused = former.recovery(files, found::add).replay(sink);
         return !found.isEmpty();

@@ -122,7 +122,8 @@ final class Segments {
         String name = from;
         try {
             if (length(from) == segmentBytes) {
-                // A copy of the directory may have left out the zeros, and on a full disk the writer would wait for them.
+                // A copy of the directory may have left out the zeros, and on a full disk the writer would wait for
+                // them.
                 if (from.compareTo(firstOwnName) < 0) {
                     files.fillHoles(from);
                 }

@@ -223,7 +223,7 @@ public final class MetricsListener implements AutoCloseable {
         /** The client closed the connection, or sent something other than HTTP. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-        NettyEventLoop.escalate(thrown);
+            NettyEventLoop.escalate(thrown);
             end(context.channel());
         }
     }

@@ -13,10 +13,10 @@ public final class DamageAdvice {
                     + " See \"Damaged files\" in docs/disk.md";
 
     /** Follows "Next: " or "Otherwise ", where only runs or the commit log are damaged. */
-    public static final String SALVAGE =
-            "start the node once with --salvage, or with an empty file '" + SalvageFile.NAME + "' in storage.dir. It then"
-                    + " gives up only what it cannot read, and fetches that from the other replicas, if there are any."
-                    + " To give up all its data instead, " + START_EMPTY;
+    public static final String SALVAGE = "start the node once with --salvage, or with an empty file '"
+            + SalvageFile.NAME + "' in storage.dir. It then"
+            + " gives up only what it cannot read, and fetches that from the other replicas, if there are any."
+            + " To give up all its data instead, " + START_EMPTY;
 
     private DamageAdvice() {}
 }

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.proto.admin.v1.WaitCause;
-import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.CompactNodeRequest;
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
@@ -17,6 +16,7 @@ import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
+import dev.quorate.proto.admin.v1.WaitCause;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -118,13 +118,14 @@ class CollectingNodesTest {
             put.getOptionsBuilder().getExpireAfterBuilder().setSeconds(1);
             nodes.kv(1).put(put.build());
         }
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(compact().getWaitingList())
-                .singleElement()
-                .satisfies(waiting -> {
-                    assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
-                    assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
-                    assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
-                }));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(compact().getWaitingList())
+                        .singleElement()
+                        .satisfies(waiting -> {
+                            assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
+                            assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
+                            assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
+                        }));
         File runs = folder.resolve("n1/data/lmdb/runs").toFile();
         assertThat(runs).isNotEmptyDirectory();
 

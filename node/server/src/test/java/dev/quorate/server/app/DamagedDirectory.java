@@ -92,9 +92,13 @@ final class DamagedDirectory implements AutoCloseable {
         this.count = count;
         this.random = new SplittableRandom(seed);
         this.data = folder.resolve("n" + count + "/data");
-        String dictionary = Files.write(folder.resolve("carts.zdict"), Carts.dictionary(1).toByteArray()).toString();
+        String dictionary = Files.write(
+                        folder.resolve("carts.zdict"), Carts.dictionary(1).toByteArray())
+                .toString();
         this.nodes = LocalNodes.withoutStarting(
-                folder, count, "buckets:\n  - {name: default, id: 1, compression: {dictionary: '" + dictionary + "'}}\n");
+                folder,
+                count,
+                "buckets:\n  - {name: default, id: 1, compression: {dictionary: '" + dictionary + "'}}\n");
         for (int number = 1; number <= count; number++) {
             start(number);
         }
@@ -103,15 +107,22 @@ final class DamagedDirectory implements AutoCloseable {
 
     /** Below that level, the records would be in {@code data.mdb}. */
     private void awaitRuns() {
-        soon().until(() -> ClusterServiceGrpc.newBlockingStub(admin).getCluster(GetClusterRequest.getDefaultInstance()).getLevel() >= Feature.RUNS.level());
+        soon().until(() -> ClusterServiceGrpc.newBlockingStub(admin)
+                        .getCluster(GetClusterRequest.getDefaultInstance())
+                        .getLevel()
+                >= Feature.RUNS.level());
     }
 
     private static ConditionFactory soon() {
-        return await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20)).atMost(PATIENCE);
+        return await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(PATIENCE);
     }
 
     private void start(int number) throws Exception {
-        NodeProcess node = nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+        NodeProcess node =
+                nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
         // New channels, since the former ones wait before they connect again.
         clients = nodes.channel(node.clientAddress());
         admin = nodes.channel(node.adminAddress());
@@ -129,8 +140,12 @@ final class DamagedDirectory implements AutoCloseable {
         try {
             String advice = startAsAdvised(kind);
             checkKeys();
-            assertThat(count == 1 || reported.isEmpty()).as("nothing is lost with three replicas").isTrue();
-            assertThat(kind == FileKind.WITHOUT_DATA && !advice.isEmpty()).as(advice).isFalse();
+            assertThat(count == 1 || reported.isEmpty())
+                    .as("nothing is lost with three replicas")
+                    .isTrue();
+            assertThat(kind == FileKind.WITHOUT_DATA && !advice.isEmpty())
+                    .as(advice)
+                    .isFalse();
             assertThat(nodes.fatal).isEmpty();
             write(List.copyOf(reported.keySet()));
             reported.clear();
@@ -148,7 +163,11 @@ final class DamagedDirectory implements AutoCloseable {
                 byte[] value = new byte[number < LARGE_KEYS ? 4000 : 60];
                 random.nextBytes(value);
                 keys.add("key-" + number);
-                model.put("key-" + number, number >= LARGE_KEYS && random.nextInt(5) == 0 ? ABSENT : HexFormat.of().formatHex(value));
+                model.put(
+                        "key-" + number,
+                        number >= LARGE_KEYS && random.nextInt(5) == 0
+                                ? ABSENT
+                                : HexFormat.of().formatHex(value));
             }
         }
         write(keys);
@@ -168,10 +187,14 @@ final class DamagedDirectory implements AutoCloseable {
         for (String key : keys) {
             ByteString bytes = ByteString.copyFromUtf8(key);
             if (model.get(key).equals(ABSENT)) {
-                writes.addWritesBuilder().setDelete(DeleteRequest.newBuilder().setKey(bytes).setOptions(everywhere));
+                writes.addWritesBuilder()
+                        .setDelete(DeleteRequest.newBuilder().setKey(bytes).setOptions(everywhere));
             } else {
                 writes.addWritesBuilder()
-                        .setPut(PutRequest.newBuilder().setKey(bytes).setValue(ByteString.copyFromUtf8(model.get(key))).setOptions(everywhere));
+                        .setPut(PutRequest.newBuilder()
+                                .setKey(bytes)
+                                .setValue(ByteString.copyFromUtf8(model.get(key)))
+                                .setOptions(everywhere));
             }
         }
         soon().ignoreException(StatusRuntimeException.class).untilAsserted(() -> {
@@ -193,17 +216,22 @@ final class DamagedDirectory implements AutoCloseable {
         long synced = status().getSyncedLsn();
         soon().until(() -> new SyncedMark(data.resolve("lmdb")).read(Long.MAX_VALUE) >= synced);
         Path image = folder.resolve("image");
-        soon().ignoreExceptionsInstanceOf(IOException.class).ignoreException(UncheckedIOException.class).until(() -> {
-            String before = transactions();
-            delete(image);
-            // The mark comes before the log, so it claims no write that the copy lacks.
-            try (Stream<Path> files = Files.walk(data)) {
-                for (Path file : files.sorted().toList()) {
-                    Files.copy(file, image.resolve(data.relativize(file).toString()), StandardCopyOption.COPY_ATTRIBUTES);
-                }
-            }
-            return before.equals(transactions());
-        });
+        soon().ignoreExceptionsInstanceOf(IOException.class)
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> {
+                    String before = transactions();
+                    delete(image);
+                    // The mark comes before the log, so it claims no write that the copy lacks.
+                    try (Stream<Path> files = Files.walk(data)) {
+                        for (Path file : files.sorted().toList()) {
+                            Files.copy(
+                                    file,
+                                    image.resolve(data.relativize(file).toString()),
+                                    StandardCopyOption.COPY_ATTRIBUTES);
+                        }
+                    }
+                    return before.equals(transactions());
+                });
         stop();
         delete(data);
         Files.move(image, data);
@@ -235,7 +263,10 @@ final class DamagedDirectory implements AutoCloseable {
     /** Returns the places. */
     private List<String> damage(FileKind kind, FileDamage way, String marker) throws IOException {
         List<Path> files = switch (kind) {
-            case WITHOUT_DATA -> Stream.of("LOCK", "spare", "lmdb/lock.mdb", "lmdb/synced").map(data::resolve).toList();
+            case WITHOUT_DATA ->
+                Stream.of("LOCK", "spare", "lmdb/lock.mdb", "lmdb/synced")
+                        .map(data::resolve)
+                        .toList();
             case DICTIONARY -> List.of(data.resolve("bucket-1.zdict"));
             case RUN -> List.of(newestWith("lmdb/runs", marker));
             case VALUE_FILE -> List.of(newestWith("lmdb/runs", "key-0"));
@@ -251,7 +282,8 @@ final class DamagedDirectory implements AutoCloseable {
             String text = text(file);
             // A segment that is used again has old frames behind the new ones.
             int end = kind == FileKind.LOG ? text.indexOf(marker) + marker.length() : text.length();
-            int[] used = IntStream.range(0, end).filter(at -> text.charAt(at) != 0).toArray();
+            int[] used =
+                    IntStream.range(0, end).filter(at -> text.charAt(at) != 0).toArray();
             int position = used.length == 0 ? 0 : used[random.nextInt(used.length)];
             if (kind == FileKind.LOG && random.nextBoolean()) {
                 position = end - 1;
@@ -339,7 +371,9 @@ final class DamagedDirectory implements AutoCloseable {
                     .toList();
         } catch (StatusRuntimeException failed) {
             if (count == 1) {
-                assertThat(failed.getStatus().getCode()).as("%s: %s", key, failed).isEqualTo(Status.Code.DATA_LOSS);
+                assertThat(failed.getStatus().getCode())
+                        .as("%s: %s", key, failed)
+                        .isEqualTo(Status.Code.DATA_LOSS);
             }
             return false;
         }

@@ -32,7 +32,8 @@ class DamagedDirectoryLawTest {
 
     private void run(int nodes, long seed) {
         List<FileDamage> ways = List.of(FileDamage.values());
-        try (DamagedDirectory world = new DamagedDirectory(Files.createDirectory(folder.resolve("seed" + seed)), nodes, seed)) {
+        try (DamagedDirectory world =
+                new DamagedDirectory(Files.createDirectory(folder.resolve("seed" + seed)), nodes, seed)) {
             for (DamagedDirectory.FileKind kind : DamagedDirectory.FileKind.values()) {
                 for (FileDamage way : nodes == 1 ? ways : List.of(ways.get((int) ((seed + kind.ordinal()) % 3)))) {
                     world.survive(kind, way);

@@ -3,13 +3,13 @@ package dev.quorate.server.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.proto.admin.v1.RecoverClusterRequest;
-import dev.quorate.proto.admin.v1.PauseTransfersRequest;
-import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.PauseTransfersRequest;
+import dev.quorate.proto.admin.v1.RecoverClusterRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
@@ -97,7 +97,8 @@ class RecoveringNodeTest {
             assertThat(health(nodes, 1, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(health(nodes, 1, NodeHealth.READY)).isEqualTo(ServingStatus.NOT_SERVING);
 
-            RecoverClusterRequest.Builder recover = RecoverClusterRequest.newBuilder().addLost("n1");
+            RecoverClusterRequest.Builder recover =
+                    RecoverClusterRequest.newBuilder().addLost("n1");
             recover.setConfirmation(second.recoverCluster(recover.build()).getConfirmationNeeded());
             second.recoverCluster(recover.build());
 

@@ -77,7 +77,8 @@ class DamagedDataFileLawTest {
         for (int i = 0; i < 100; i++) {
             batch.andAdd(new LeafDelta(random.nextInt(500), random.nextLong(), 1));
             for (Table table : INDEXES) {
-                batch.andPut(table, Bytes.utf8("key-" + random.nextInt(400)), Bytes.utf8("v".repeat(random.nextInt(30))));
+                batch.andPut(
+                        table, Bytes.utf8("key-" + random.nextInt(400)), Bytes.utf8("v".repeat(random.nextInt(30))));
                 if (i % 4 == 0) {
                     batch.andDelete(table, Bytes.utf8("key-" + random.nextInt(400)));
                 }
@@ -103,7 +104,8 @@ class DamagedDataFileLawTest {
     void aStartRefusesTheFileOrLosesOnlyTheTablesThatItNamesLaw() {
         forEachSeed(SEEDS, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
-            FileDamage damage = seed % 10 == 0 ? FileDamage.SHORTENED : seed % 10 < 3 ? FileDamage.ZEROED : FileDamage.FLIPPED;
+            FileDamage damage =
+                    seed % 10 == 0 ? FileDamage.SHORTENED : seed % 10 < 3 ? FileDamage.ZEROED : FileDamage.FLIPPED;
             try {
                 check(damage, position(random), random);
             } catch (IOException failure) {

@@ -28,17 +28,20 @@ class UnreadablePagesTest {
                 }
                 return channel.read(target, position);
             };
-            assertThat(UnreadablePages.replaceByZeros(disk, channel, content.length + 90)).isEqualTo(PAGE + 90);
+            assertThat(UnreadablePages.replaceByZeros(disk, channel, content.length + 90))
+                    .isEqualTo(PAGE + 90);
         }
 
         Arrays.fill(content, 260 * PAGE, 261 * PAGE, (byte) 0);
-        assertThat(Arrays.mismatch(Files.readAllBytes(file), Arrays.copyOf(content, content.length + 90))).isEqualTo(-1);
+        assertThat(Arrays.mismatch(Files.readAllBytes(file), Arrays.copyOf(content, content.length + 90)))
+                .isEqualTo(-1);
     }
 
     @Test
     void onlyAFaultInAMappedFileIsBlamedOnTheDisk() {
         Path data = Path.of("data");
-        Error fault = new InternalError("a fault occurred in a recent unsafe memory access operation in compiled Java code");
+        Error fault =
+                new InternalError("a fault occurred in a recent unsafe memory access operation in compiled Java code");
         assertThat(UnreadablePages.explain(data, new IllegalStateException(fault)))
                 .hasMessageContainingAll("runs", "check the disk", "--salvage");
         Error other = new InternalError("something else");

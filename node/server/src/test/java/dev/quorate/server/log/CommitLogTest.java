@@ -183,7 +183,8 @@ class CommitLogTest {
                 return loop.after(delay, task);
             }
         };
-        CommitLog log = CommitLog.recover(files, LIMITS, CommitLog.FormerRun.NONE, () -> segmentTaken.run(), (lsn, batch) -> {})
+        CommitLog log = CommitLog.recover(
+                        files, LIMITS, CommitLog.FormerRun.NONE, () -> segmentTaken.run(), (lsn, batch) -> {})
                 .start(1L << 32, (what, cause) -> fatal.complete(cause));
         appender = log.appender(counting, metrics);
         return log;

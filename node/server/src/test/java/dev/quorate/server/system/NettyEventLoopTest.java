@@ -46,7 +46,8 @@ class NettyEventLoopTest {
             NettyEventLoop.escalateErrorOf(CompletableFuture.completedFuture(1).thenRun(() -> {
                 throw ofReaction;
             }));
-            Watched.whenComplete(CompletableFuture.failedFuture(new IllegalStateException(ofStage)), loop, (value, failure) -> {});
+            Watched.whenComplete(
+                    CompletableFuture.failedFuture(new IllegalStateException(ofStage)), loop, (value, failure) -> {});
         });
 
         assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofReaction);

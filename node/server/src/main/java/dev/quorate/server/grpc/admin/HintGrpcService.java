@@ -71,22 +71,24 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
             Answers.fail(observer, notAnOwner(request.getOwner()));
             return;
         }
-        NettyEventLoop.escalateErrorOf(core.call(shard -> shard.hints().purge(owner)).thenApply(Purged::sum).whenComplete((purged, thrown) -> {
-            if (purged == null) {
-                Answers.fail(observer, defects.report("purge hints", thrown));
-                return;
-            }
-            if (!purged.problem().isEmpty()) {
-                Failure failure = Failure.of(Failure.Kind.OVERLOADED)
-                        .with("node", self)
-                        .with("purged", purged.dropped())
-                        .with("cause", purged.problem());
-                Answers.fail(observer, failure);
-                return;
-            }
-            var answer = PurgeHintsResponse.newBuilder().setPurged(purged.dropped());
-            Answers.send(observer, answer.build());
-        }));
+        NettyEventLoop.escalateErrorOf(core.call(shard -> shard.hints().purge(owner))
+                .thenApply(Purged::sum)
+                .whenComplete((purged, thrown) -> {
+                    if (purged == null) {
+                        Answers.fail(observer, defects.report("purge hints", thrown));
+                        return;
+                    }
+                    if (!purged.problem().isEmpty()) {
+                        Failure failure = Failure.of(Failure.Kind.OVERLOADED)
+                                .with("node", self)
+                                .with("purged", purged.dropped())
+                                .with("cause", purged.problem());
+                        Answers.fail(observer, failure);
+                        return;
+                    }
+                    var answer = PurgeHintsResponse.newBuilder().setPurged(purged.dropped());
+                    Answers.send(observer, answer.build());
+                }));
     }
 
     private static @Nullable NodeId owner(String name) {

@@ -94,8 +94,10 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private record LoopStatus(RepairStatus repair, LoopFitness fitness, LossReport loss) {}
 
     private GetNodeStatusResponse status(List<LoopStatus> loops) {
-        RepairStatus repair = RepairStatus.sum(loops.stream().map(LoopStatus::repair).toList());
-        NodeFitness fitness = LoopFitness.sum(loops.stream().map(LoopStatus::fitness).toList());
+        RepairStatus repair =
+                RepairStatus.sum(loops.stream().map(LoopStatus::repair).toList());
+        NodeFitness fitness =
+                LoopFitness.sum(loops.stream().map(LoopStatus::fitness).toList());
         LossReport loss = LossReport.sum(loops.stream().map(LoopStatus::loss).toList());
         StorageStats stored = storage.stats();
         long upNanos = clock.nanos() - startedNanos;
@@ -103,7 +105,10 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
         boolean recovering = core.state() == NodeState.READY && repair.recoveringSlots() > 0;
         GetNodeStatusResponse.Builder response = GetNodeStatusResponse.newBuilder()
                 .setNode(node)
-                .setState(recovering || core.recoversVotes() ? "RECOVERING" : core.state().name())
+                .setState(
+                        recovering || core.recoversVotes()
+                                ? "RECOVERING"
+                                : core.state().name())
                 .setBoot(core.shard().boot())
                 .setUptime(ProtoValues.duration(upNanos))
                 .setVersion(version)
@@ -124,7 +129,8 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             response.addStorageWarnings(words(loss));
         }
         addStorage(response, stored);
-        VotingProblem.of(core.whole().topology()).ifPresent(problem -> response.setVotingProblem(problem.withNextStep()));
+        VotingProblem.of(core.whole().topology())
+                .ifPresent(problem -> response.setVotingProblem(problem.withNextStep()));
         if (recovering) {
             response.setRecovery(recovery(repair));
         }

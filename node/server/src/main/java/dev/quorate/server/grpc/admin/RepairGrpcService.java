@@ -96,22 +96,23 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
 
     private void giveUpLostKeys(StreamObserver<AcceptLossResponse> observer) {
         // A failed log ends the process.
-        NettyEventLoop.escalateErrorOf(core.call(shard -> shard.replica().lost().accept()).thenAccept(losses -> {
-            Loss accepted = loss(losses);
-            if (!accepted.equals(Loss.getDefaultInstance())) {
-                LOG.warn(
-                        "an operator has accepted the loss of {} damaged records, and of keys of the buckets {} in {} slots",
-                        accepted.getRecords(),
-                        accepted.getBucketsList(),
-                        accepted.getSlots());
-            }
-            Answers.send(
-                    observer,
-                    AcceptLossResponse.newBuilder()
-                            .setNode(self.toString())
-                            .setAccepted(accepted)
-                            .build());
-        }));
+        NettyEventLoop.escalateErrorOf(core.call(shard -> shard.replica().lost().accept())
+                .thenAccept(losses -> {
+                    Loss accepted = loss(losses);
+                    if (!accepted.equals(Loss.getDefaultInstance())) {
+                        LOG.warn(
+                                "an operator has accepted the loss of {} damaged records, and of keys of the buckets {} in {} slots",
+                                accepted.getRecords(),
+                                accepted.getBucketsList(),
+                                accepted.getSlots());
+                    }
+                    Answers.send(
+                            observer,
+                            AcceptLossResponse.newBuilder()
+                                    .setNode(self.toString())
+                                    .setAccepted(accepted)
+                                    .build());
+                }));
     }
 
     private static Loss loss(List<LossReport> shards) {

@@ -21,7 +21,8 @@ final class WaitingDataCodec {
                     .setBytes(records.bytes())
                     .setEstimated(records.estimated())
                     .setLongestWait(ProtoValues.duration(records.longestWait().toNanos()))
-                    .setHeldUpBy(records.cause() == WaitingRecords.Cause.COLLECTION ? obstacles(collection, paused) : "");
+                    .setHeldUpBy(
+                            records.cause() == WaitingRecords.Cause.COLLECTION ? obstacles(collection, paused) : "");
         }
         return response.build();
     }

@@ -314,15 +314,15 @@ public final class ClientOperations {
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
             try {
-            long nanos = ended(call, kind, startNanos, requestBytes, result);
-            from.read(-read);
-            if (result instanceof Result.Answered<A> answered) {
-                from.answered(bytesOf(answered.answer()));
-            } else if (result instanceof Result.Failed<A> failed
-                    && failed.failure().valueBytes() > 0) {
-                // Else a client whose reads are all refused for their size would never be slowed down.
-                from.answered(failed.failure().valueBytes());
-            }
+                long nanos = ended(call, kind, startNanos, requestBytes, result);
+                from.read(-read);
+                if (result instanceof Result.Answered<A> answered) {
+                    from.answered(bytesOf(answered.answer()));
+                } else if (result instanceof Result.Failed<A> failed
+                        && failed.failure().valueBytes() > 0) {
+                    // Else a client whose reads are all refused for their size would never be slowed down.
+                    from.answered(failed.failure().valueBytes());
+                }
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
                     slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
                 }

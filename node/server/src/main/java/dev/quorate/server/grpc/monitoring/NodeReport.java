@@ -65,7 +65,10 @@ public final class NodeReport {
         LoadMeter.Rates rates = meter.rates();
         boolean recovering = core.state() == NodeState.READY && metrics.value("recovering_slots") > 0;
         NodeLoad.Builder load = NodeLoad.newBuilder()
-                .setState(recovering || core.recoversVotes() ? "RECOVERING" : core.state().name())
+                .setState(
+                        recovering || core.recoversVotes()
+                                ? "RECOVERING"
+                                : core.state().name())
                 .setGetsPerSecond(rates.gets())
                 .setWritesPerSecond(rates.writes())
                 .setErrorsPerSecond(rates.errors())

@@ -17,7 +17,8 @@ public record VotingProblem(String text, String next) {
         Rejection obstacle = topology.obstacleToChanges();
         if (obstacle != null) {
             return Optional.of(new VotingProblem(
-                    "refuses the ring of the voters, because " + obstacle.details().get("because"),
+                    "refuses the ring of the voters, because "
+                            + obstacle.details().get("because"),
                     "start it with an empty storage.dir, and the other owners fill it"));
         }
         if (!topology.abstains()) {

@@ -47,7 +47,8 @@ public final class RunFile implements Run {
         }
         if (Files.size(file) < info.fileBytes()) {
             throw new CorruptStorageException(file + " is truncated: it has " + Files.size(file) + " of "
-                    + info.fileBytes() + " bytes. Next: if it is an incomplete copy, copy it again. Otherwise " + DamageAdvice.SALVAGE);
+                    + info.fileBytes() + " bytes. Next: if it is an incomplete copy, copy it again. Otherwise "
+                    + DamageAdvice.SALVAGE);
         }
         return new RunFile(file, info);
     }

@@ -449,7 +449,8 @@ class PeerCodecLawTest {
 
     private static Mutation anyMutation(Random random) {
         return switch (random.nextInt(5)) {
-            case 3 -> new Mutation.SetUpdate(List.of(anyBytes(random, 0, 9)), List.of(), List.of(2 + random.nextInt(999)));
+            case 3 ->
+                new Mutation.SetUpdate(List.of(anyBytes(random, 0, 9)), List.of(), List.of(2 + random.nextInt(999)));
             case 0 -> new Mutation.Increment(random.nextInt(3) * random.nextLong(), random.nextBoolean());
             case 1 -> new Mutation.SetUpdate(List.of(anyBytes(random, 0, 9), anyBytes(random, 0, 9)), List.of());
             case 2 -> new Mutation.SetUpdate(List.of(), List.of(anyBytes(random, 0, 9)));
