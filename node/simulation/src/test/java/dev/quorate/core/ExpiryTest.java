@@ -234,6 +234,19 @@ class ExpiryTest {
         assertThat(world.send(world.b, repair)).containsExactly(PeerReply.Replicated.INSTANCE);
     }
 
+    @Test
+    void aMergeThatWaitedForItsReadWhileTheTimeJumpedStoresNothingForgettable() {
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        world.without(world.b, () -> world.put("v", LIFE));
+        world.cluster.node(world.b).storage.holdReads();
+        List<PeerReply> replies = world.send(world.b, world.copyFrom(world.a));
+        world.cluster.setWallMillis(wallMillis(world) + 3_600_000);
+        world.cluster.node(world.b).storage.releaseReads();
+
+        assertThat(replies).containsExactly(PeerReply.Replicated.INSTANCE);
+        assertThat(world.cluster.node(world.b).storage.content(Table.DATA)).isEmpty();
+    }
+
     private static List<String> afterAClockWasAhead(LifecycleRules rules) {
         LifecycleWorld world = sessions(LifecycleWorld.QUICK, rules);
         long nowMillis = wallMillis(world);

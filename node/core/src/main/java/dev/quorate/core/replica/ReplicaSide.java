@@ -71,13 +71,7 @@ public final class ReplicaSide {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
         }
-        if (local.lifetimes().isWithheld(request.key(), request.object())) {
-            // No node needs it, so its sender may drop its hint or mark. But a new write seems that old only to a clock
-            // that is far ahead, and this node must not count towards its W.
-            boolean isNew = request.cause() == PeerRequest.Cause.CLIENT
-                    && request.moveAttempt() == null
-                    && !local.keyspace().isDropped(request.key());
-            answer.accept(isNew ? new PeerReply.Refused(PeerReply.Refusal.EXPIRED) : PeerReply.Replicated.INSTANCE);
+        if (withholds(request, answer)) {
             return;
         }
         List<NodeId> owners = ownership.writeOwners(request.key(), hash);
@@ -106,6 +100,20 @@ public final class ReplicaSide {
             local.work().written(hash, request.object().valueBytes(), 1);
         }
         merge(request, hash, fallbackFor, kindOf(request), answer);
+    }
+
+    /** Whether the object is one that every node may forget, and that none stores therefore (collection.md E7). Its sender has been answered then. */
+    private boolean withholds(PeerRequest.Replicate request, Consumer<PeerReply> answer) {
+        if (!local.lifetimes().isWithheld(request.key(), request.object())) {
+            return false;
+        }
+        // No node needs it, so its sender may drop its hint or mark. But a new write seems that old only to a clock
+        // that is far ahead, and this node must not count towards its W.
+        boolean isNew = request.cause() == PeerRequest.Cause.CLIENT
+                && request.moveAttempt() == null
+                && !local.keyspace().isDropped(request.key());
+        answer.accept(isNew ? new PeerReply.Refused(PeerReply.Refusal.EXPIRED) : PeerReply.Replicated.INSTANCE);
+        return true;
     }
 
     /** A full disk accepts deletes longest, also from background repairs, since they free space. */
@@ -148,12 +156,12 @@ public final class ReplicaSide {
         VersionedObject incoming = request.object();
         RingState ring = node.ring().state();
         boolean accepted = local.records().update(key, hash, lookup -> {
+            // While the request waited for its turn, its bucket may have been dropped, the cluster's time have jumped,
+            // or the slot have moved.
+            if (withholds(request, answer)) {
+                return;
+            }
             if (ring != node.ring().state()) {
-                // The bucket may have been dropped, or the slot have moved, while the request waited for its turn.
-                if (local.keyspace().isDropped(key)) {
-                    answer.accept(PeerReply.Replicated.INSTANCE);
-                    return;
-                }
                 PeerReply.Refusal mayNot = isOfFormerPhase(request)
                         ? PeerReply.Refusal.STALE_RING
                         : mayNotHold(request, hash, ownership.writeOwners(key, hash), fallbackFor);
