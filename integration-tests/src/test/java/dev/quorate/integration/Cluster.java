@@ -243,7 +243,14 @@ final class Cluster implements AutoCloseable {
         return numbers.stream().map(number -> node(number).clientAddress()).collect(Collectors.joining(","));
     }
 
+    /** For filling and checking, which must not fail because the machine is busy. */
     QuorateClient client() {
+        return authorize(QuorateClient.builder().seeds(seeds()).requestTimeout(Trial.TIMEOUT))
+                .build();
+    }
+
+    /** For tests of what an application notices of a fault within its usual deadline. */
+    QuorateClient clientWithDefaults() {
         return authorize(QuorateClient.builder().seeds(seeds())).build();
     }
 

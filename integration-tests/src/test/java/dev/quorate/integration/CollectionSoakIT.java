@@ -91,7 +91,7 @@ final class CollectionSoakIT {
             throws IOException, InterruptedException {
         double allowed = (double) perSecond * backlog.toSeconds();
         double most = 0;
-        try (SteadyDeletes load = new SteadyDeletes(cluster, perSecond)) {
+        try (SteadyDeletes load = new SteadyDeletes(cluster, perSecond, 1000)) {
             long beganNanos = System.nanoTime();
             for (int minute = 0; minute < MINUTES; minute++) {
                 meanwhile.run(minute);

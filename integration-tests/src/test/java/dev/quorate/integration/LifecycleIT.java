@@ -83,7 +83,7 @@ final class LifecycleIT {
     private void aBucketCreatedUnderLoadIsUsableEverywhere() {
         CreateBucketRequest.Builder create = CreateBucketRequest.newBuilder();
         create.getBucketBuilder().setName("created");
-        try (SteadyDeletes load = new SteadyDeletes(cluster, 200);
+        try (SteadyDeletes load = new SteadyDeletes(cluster, 200, Trial.IN_FLIGHT);
                 Machine machine = Machine.watch()) {
             await().atMost(PATIENCE).until(() -> load.deleted() >= 400);
             cluster.node(1)

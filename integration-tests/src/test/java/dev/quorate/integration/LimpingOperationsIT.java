@@ -124,7 +124,7 @@ final class LimpingOperationsIT {
     /** A node notices a stalled disk only when a write waits for it. */
     private static void stall(Cluster cluster, ClusterNode node) throws IOException {
         node.disturb(DiskFault.STALLED);
-        try (QuorateClient client = cluster.client()) {
+        try (QuorateClient client = cluster.clientWithDefaults()) {
             // On a busy machine a put may time out.
             await().atMost(SOON).ignoreExceptions().until(() -> {
                 client.bucket("default").put("waits", new byte[] {1});

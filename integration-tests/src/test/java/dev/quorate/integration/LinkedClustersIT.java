@@ -39,6 +39,7 @@ final class LinkedClustersIT {
     private static final boolean FULL = Boolean.getBoolean("links.full");
     private static final int NODES = FULL ? 3 : 1;
     private static final int WRITES_PER_SECOND = FULL ? 1_000 : 100;
+    private static final int IN_FLIGHT = FULL ? 4_096 : Trial.IN_FLIGHT;
     private static final int KEYS = FULL ? 100_000 : 1_000;
     private static final String VALUE = "v".repeat(100);
     private static final Duration WARM_UP = Duration.ofSeconds(FULL ? 30 : 1);
@@ -73,8 +74,8 @@ final class LinkedClustersIT {
         linkTwo(NODES, NODES);
         sites.disturb(FAR);
         try (Machine machine = Machine.watch();
-                SteadyWrites inEast = new SteadyWrites(east, WRITES_PER_SECOND, KEYS);
-                SteadyWrites inWest = new SteadyWrites(west, WRITES_PER_SECOND, KEYS)) {
+                SteadyWrites inEast = new SteadyWrites(east, WRITES_PER_SECOND, IN_FLIGHT, KEYS);
+                SteadyWrites inWest = new SteadyWrites(west, WRITES_PER_SECOND, IN_FLIGHT, KEYS)) {
             pass(WARM_UP);
             inEast.take();
             inWest.take();
@@ -128,8 +129,8 @@ final class LinkedClustersIT {
     void clientsDoNotNoticeACutAndChangedKeysAreSentOnce() throws Exception {
         linkTwo(NODES, NODES);
         sites.disturb(FAR);
-        try (SteadyWrites inEast = new SteadyWrites(east, WRITES_PER_SECOND, KEYS);
-                SteadyWrites inWest = new SteadyWrites(west, WRITES_PER_SECOND, KEYS)) {
+        try (SteadyWrites inEast = new SteadyWrites(east, WRITES_PER_SECOND, IN_FLIGHT, KEYS);
+                SteadyWrites inWest = new SteadyWrites(west, WRITES_PER_SECOND, IN_FLIGHT, KEYS)) {
             pass(WARM_UP);
             inEast.take();
             inWest.take();

@@ -199,7 +199,7 @@ final class RestartIT {
         private final Queue<QuorateException> failed = new ConcurrentLinkedQueue<>();
 
         Writers(Cluster cluster) {
-            client = cluster.client();
+            client = cluster.clientWithDefaults();
             for (int i = 0; i < WRITERS; i++) {
                 String prefix = "w" + i + "-";
                 Thread thread = new Thread(() -> write(prefix), "writer-" + i);

@@ -18,19 +18,21 @@ import org.jspecify.annotations.Nullable;
 /** Writes new keys at a fixed rate, and deletes each as soon as it is written. It sends in bursts, which cost the least processor time. */
 final class SteadyDeletes implements AutoCloseable {
     private static final int BURSTS_PER_SECOND = 5;
-    private static final int MOST_IN_FLIGHT = 1000;
     private static final String VALUE = "v".repeat(100);
 
     private final QuorateClient client;
     private final Bucket<String> bucket;
-    private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
+    private final int mostInFlight;
+    private final Semaphore room;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicLong deleted = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile @Nullable Throwable lastFailure;
     private long nextKey;
 
-    SteadyDeletes(Cluster cluster, int perSecond) {
+    SteadyDeletes(Cluster cluster, int perSecond, int mostInFlight) {
+        this.mostInFlight = mostInFlight;
+        room = new Semaphore(mostInFlight);
         client = QuorateClient.builder()
                 .seeds(cluster.seeds())
                 .requestTimeout(Trial.TIMEOUT)
@@ -78,7 +80,7 @@ final class SteadyDeletes implements AutoCloseable {
         try (client) {
             // A key that was written must also be deleted.
             await().atMost(Duration.ofMinutes(2))
-                    .until(() -> timer.isTerminated() && room.availablePermits() == MOST_IN_FLIGHT);
+                    .until(() -> timer.isTerminated() && room.availablePermits() == mostInFlight);
         }
     }
 }

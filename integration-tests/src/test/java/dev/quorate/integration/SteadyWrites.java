@@ -17,9 +17,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Writes to one cluster at a fixed rate, however long answers take. Keys repeat, and one in a hundred is written in the other clusters too. */
+/** Writes to one cluster at a fixed rate, as long as fewer than a given number of writes await their answers. Keys repeat, and one in a hundred is written in the other clusters too. */
 final class SteadyWrites implements AutoCloseable {
-    private static final int MOST_IN_FLIGHT = 4096;
     private static final int SHARED_ONE_IN = 100;
 
     private final String site;
@@ -27,7 +26,8 @@ final class SteadyWrites implements AutoCloseable {
     private final QuorateClient client;
     private final Bucket<String> bucket;
     private final Random random = new Random(Trial.SEED);
-    private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
+    private final int mostInFlight;
+    private final Semaphore room;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ScheduledFuture<?> writing;
     private final Set<String> written = ConcurrentHashMap.newKeySet();
@@ -40,9 +40,11 @@ final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    SteadyWrites(Site site, int perSecond, int keys) {
+    SteadyWrites(Site site, int perSecond, int mostInFlight, int keys) {
         this.site = site.name();
         this.keys = keys;
+        this.mostInFlight = mostInFlight;
+        room = new Semaphore(mostInFlight);
         client = QuorateClient.builder()
                 .seeds(site.cluster().seeds())
                 .requestTimeout(Trial.TIMEOUT)
@@ -84,7 +86,7 @@ final class SteadyWrites implements AutoCloseable {
     List<String> stop() throws InterruptedException {
         assertThat(writing.cancel(false)).as("%s was written to the end", site).isTrue();
         timer.shutdown();
-        assertThat(timer.awaitTermination(1, TimeUnit.MINUTES) && room.tryAcquire(MOST_IN_FLIGHT, 1, TimeUnit.MINUTES))
+        assertThat(timer.awaitTermination(1, TimeUnit.MINUTES) && room.tryAcquire(mostInFlight, 1, TimeUnit.MINUTES))
                 .as("all writes are answered")
                 .isTrue();
         return List.copyOf(written);

@@ -20,6 +20,12 @@ final class Trial implements AutoCloseable {
     /** Long, so that requests on a busy machine are slow but do not fail. */
     static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("timeout", 10));
 
+    /**
+     * The most operations that a load of a short test keeps in flight. A busy machine then slows the load down, where a growing queue would be refused as
+     * overload. It is below the SDK's reserve of retries, so all are repeated if a node stalls and refuses them.
+     */
+    static final int IN_FLIGHT = 64;
+
     /** {@code -Dseed=} repeats all choices, but not the timing of real processes. */
     static final long SEED = Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
 
