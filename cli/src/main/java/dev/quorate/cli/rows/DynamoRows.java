@@ -7,13 +7,15 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes rows of the items of a full export in DynamoDB JSON, in which each attribute is an object that names its type: {@code {"N": "17"}}. As in DynamoDB,
- * names that differ in letter case are different attributes.
+ * names that differ in letter case are different attributes, so an item never expires by another one than the user named.
  */
 final class DynamoRows implements JsonLines.Mapping {
     /** DynamoDB never deletes an item whose TTL is further in the past. */
@@ -28,6 +30,9 @@ final class DynamoRows implements JsonLines.Mapping {
     private final FileOptions options;
     private final Clock clock;
     private final RowSink sink;
+    /** The names of key and value that an item has had in the user's spelling. */
+    private final Set<String> confirmed = new HashSet<>();
+
     private @Nullable ByteString previousKey;
 
     DynamoRows(FileOptions options, Clock clock, RowSink sink) {
@@ -59,14 +64,14 @@ final class DynamoRows implements JsonLines.Mapping {
         }
         List<ByteString> parts = new ArrayList<>();
         for (String name : options.keys) {
-            JsonValue.Members part = required(attributes, name);
+            JsonValue.Members part = required(origin, attributes, name);
             if (!List.of("S", "N", "B").contains(part.names().get(0))) {
                 throw new BadRowException("the key attribute '" + name + "' is no string, number or binary");
             }
             parts.add(bytes(part));
         }
         ByteString value = options.value != null
-                ? bytes(required(attributes, options.value))
+                ? bytes(required(origin, attributes, options.value))
                 : (options.keepTypes ? item : plainMap(attributes, 0)).utf8();
         ByteString key = options.key(parts);
         // No two items of a table have the same whole key. Comparing only neighbours keeps the memory constant.
@@ -105,11 +110,23 @@ final class DynamoRows implements JsonLines.Mapping {
         return null;
     }
 
-    private static JsonValue.Members required(JsonValue.Members attributes, String name) throws BadRowException {
-        JsonValue attribute = attributes.exactly(name);
+    /** All items have the key and the value, so one that lacks the name shows that it is misspelled, unless another item has had it. */
+    private JsonValue.Members required(Row.Origin origin, JsonValue.Members attributes, String name)
+            throws BadRowException {
+        if (attributes.names().contains(name)) {
+            confirmed.add(name);
+        }
+        JsonValue attribute = confirmed.contains(name) ? attributes.exactly(name) : attributes.get(name);
         if (attribute == null) {
             throw new BadRowException("the item has no attribute '" + name + "', only "
                     + BadRowException.quote(String.join(", ", attributes.names())) + otherSpelling(attributes, name));
+        }
+        if (!confirmed.contains(name)) {
+            String written = attributes.names().get(Names.indexOf(attributes.names(), name));
+            sink.warn(
+                    origin,
+                    "the attribute " + BadRowException.quote(written) + " is taken for '" + name
+                            + "', which the item lacks; write the name in its exact letter case");
         }
         return typed(attribute);
     }

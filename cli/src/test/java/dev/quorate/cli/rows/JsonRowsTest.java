@@ -77,8 +77,18 @@ final class JsonRowsTest {
         Reading reading = read(item, "--key-attribute=id", "--value-attribute=id", "--ttl-attribute=end");
         reading.gives("a=a");
         reading.warns("'End' is another attribute");
-        read(item, "--key-attribute=ID").fails(1, "'id' is another attribute");
-        read(item, "--key-attribute=id", "--value-attribute=end").fails(1, "no attribute 'end'");
+    }
+
+    @Test
+    void aKeyOrValueAttributeMayBeMisspelledUnlessAnItemHasThatSpelling() throws Exception {
+        String items = "{'Item':{'id':{'S':'a'},'body':{'S':'1'}}}\n{'Item':{'id':{'S':'b'},'Body':{'S':'2'}}}";
+        Reading misspelled = read(items, "--key-attribute=ID", "--value-attribute=id", "--ttl-attribute=");
+        misspelled.gives("a=a", "b=b");
+        misspelled.warns("'id' is taken for 'ID'");
+
+        Reading mixed = read(items, "--key-attribute=id", "--value-attribute=body");
+        assertThat(mixed.values()).containsExactly("a=1");
+        mixed.fails(2, "'Body' is another attribute");
     }
 
     @Test
