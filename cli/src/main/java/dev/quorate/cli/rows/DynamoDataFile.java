@@ -32,6 +32,8 @@ record DynamoDataFile(Path path, OptionalLong items, String md5) {
             }
             if (text instanceof StrictGzip) {
                 requireMd5(name, digest.digest(), md5);
+            } else if (items.isEmpty() && found == 0) {
+                TextInput.verify(path);
             } else if (found > 0 && !md5.isEmpty()) {
                 warnings.accept("data files of the export were unpacked, so their checksums cannot be verified");
             }

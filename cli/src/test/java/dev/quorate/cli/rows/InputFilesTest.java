@@ -87,6 +87,15 @@ final class InputFilesTest {
     }
 
     @Test
+    void anEmptyDataFileIsNamedAlsoIfTheManifestHasNoCounts() throws Exception {
+        write(MANIFEST, Files.readString(folder.resolve(MANIFEST)).replace("\"itemCount\":2,", ""));
+        write(EXPORT + "manifest-files.md5", md5(MANIFEST));
+        read("orders").gives(VALUES);
+        write(SECOND, "");
+        refuses("second.json.gz: the gzip data is truncated");
+    }
+
+    @Test
     void aDamagedSummaryIsNamed() throws Exception {
         write(SUMMARY, "");
         refuses("manifest-summary.json: its MD5 checksum");
