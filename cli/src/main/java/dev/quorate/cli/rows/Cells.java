@@ -24,6 +24,11 @@ record Cells(List<String> texts, Set<Integer> nulls) {
         Cells next() throws IOException, BadRowException;
 
         long linesRead();
+
+        /** Whether carriage returns were taken for a part of the line ends, although a row has ended without one. */
+        default boolean mayHaveDroppedReturns() {
+            return false;
+        }
     }
 
     /** Empty for a column that the row lacks. */

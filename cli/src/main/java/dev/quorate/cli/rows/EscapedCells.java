@@ -26,6 +26,7 @@ final class EscapedCells implements Cells.Parser {
     private int filled;
     private long lines;
     private LineEnd lineEnd = LineEnd.UNKNOWN;
+    private boolean mayHaveDroppedReturns;
     /** What is wrong with the row that is being read. */
     private @Nullable String problem;
 
@@ -83,6 +84,7 @@ final class EscapedCells implements Cells.Parser {
             throw new BadRowException(
                     "it lacks the line break with which a database ends each row, so the input seems to be cut off; if it is whole, add one");
         }
+        mayHaveDroppedReturns |= lineEnd == LineEnd.CRLF && !hasReturn;
         if (problem != null) {
             throw new BadRowException(problem);
         }
@@ -92,6 +94,11 @@ final class EscapedCells implements Cells.Parser {
     @Override
     public long linesRead() {
         return lines;
+    }
+
+    @Override
+    public boolean mayHaveDroppedReturns() {
+        return mayHaveDroppedReturns;
     }
 
     /** PostgreSQL may end the data with a line of a backslash and a full stop. In a dump, other tables follow it. */

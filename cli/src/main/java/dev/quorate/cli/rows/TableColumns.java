@@ -104,9 +104,12 @@ final class TableColumns {
         return options.hasBackslashEscapes() && cells.text(column).equals("NULL") ? "" : cells.text(column);
     }
 
-    private static void warnOfOddKey(Row.Origin origin, String part, RowSink sink) {
+    private void warnOfOddKey(Row.Origin origin, String part, RowSink sink) {
         if (isPadded(part)) {
-            sink.warn(origin, "a key begins or ends with a space, which is kept; --spaces trim removes plain ones");
+            sink.warn(
+                    origin,
+                    "a key begins or ends with a space, which is kept"
+                            + (options.hasBackslashEscapes() ? "" : "; --spaces trim removes plain ones"));
         }
         if (part.startsWith("\ufeff")) {
             sink.warn(
@@ -132,9 +135,9 @@ final class TableColumns {
         for (int i = 0; i < Math.max(width, cells.size()); i++) {
             boolean surplus = i >= width && !cells.get(i).isBlank();
             if (surplus || (i >= cells.size() && i != ttl && i != expires)) {
-                throw new BadRowException(
-                        "it has " + cells.size() + (cells.size() == 1 ? " cell" : " cells") + ", and the table " + width
-                                + " columns; a cell with a delimiter or a line break needs quotation marks");
+                throw new BadRowException("it has " + cells.size() + (cells.size() == 1 ? " cell" : " cells")
+                        + ", and the table " + width + " columns; a cell with a delimiter or a line break needs "
+                        + (options.hasBackslashEscapes() ? "a backslash before it" : "quotation marks"));
             }
             if (i < width) {
                 String cell = i < cells.size() ? cells.get(i) : "";

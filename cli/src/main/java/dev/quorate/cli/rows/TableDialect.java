@@ -5,6 +5,7 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.commons.csv.CSVFormat;
@@ -27,6 +28,13 @@ record TableDialect(char delimiter, FileOptions options) {
                 .setIgnoreSurroundingSpaces(options.spaces == FileOptions.Spaces.trim)
                 .get()
                 .parse(text));
+    }
+
+    /** Whether one of the cells stands in quotation marks that are data only because tabs divide a table with escapes. */
+    boolean keepsQuotesOf(List<String> cells) {
+        return options.hasBackslashEscapes()
+                && delimiter == '\t'
+                && cells.stream().anyMatch(cell -> cell.length() > 1 && cell.startsWith("\"") && cell.endsWith("\""));
     }
 
     private static final class QuotedCells implements Cells.Parser {

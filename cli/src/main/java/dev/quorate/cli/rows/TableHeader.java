@@ -103,12 +103,20 @@ record TableHeader(TableDialect dialect, int offset, int linesAbove, List<String
                                 wanted.stream()
                                         .filter(name -> !closest.has(name))
                                         .toList()) + "'; this line has " + BadRowException.quote(found),
-                !TextInput.isUnicode(found)
-                        ? "the file is not " + text.charset()
-                                + ": name its encoding, for example --encoding windows-1252"
-                        : found.contains(" \"")
-                                ? "if spaces stand before the quotation marks, add --spaces trim"
-                                : "name the columns with --key-column and --value-column, or use --row-as-json, --no-header or --delimiter");
+                closest.advice(text, found));
+    }
+
+    /** For a line that is no header, but comes closest. */
+    private String advice(TextInput text, String line) {
+        if (!TextInput.isUnicode(line)) {
+            return "the file is not " + text.charset() + ": name its encoding, for example --encoding windows-1252";
+        }
+        if (dialect.keepsQuotesOf(names)) {
+            return "with escapes, quotation marks between tabs are data; write the table without ENCLOSED BY";
+        }
+        return line.contains(" \"")
+                ? "if spaces stand before the quotation marks, add --spaces trim"
+                : "name the columns with --key-column and --value-column, or use --row-as-json, --no-header or --delimiter";
     }
 
     private boolean has(String wanted) {

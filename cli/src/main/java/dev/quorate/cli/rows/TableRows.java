@@ -15,8 +15,14 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
 
     void read(Format kind) throws IOException, InterruptedException {
         String head = text.peek(TableHeader.SEARCHED_CHARS);
-        if (head.isBlank() && head.length() < TableHeader.SEARCHED_CHARS) {
+        boolean whole = head.length() < TableHeader.SEARCHED_CHARS;
+        if (whole && head.isBlank()) {
             return;
+        }
+        if (whole && options.hasBackslashEscapes() && head.contains("\r") && !head.contains("\n")) {
+            throw CommandFailure.usage(
+                    text.at(1) + ": its lines end with carriage returns alone, which are data in a table with escapes",
+                    "end each row with a line feed");
         }
         TableHeader header = TableHeader.find(text, head, kind, options);
         Row.Origin origin = text.at(header.linesAbove() + 1L);
@@ -35,7 +41,11 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
                         return;
                     }
                     if (!isHeader) {
-                        warnOfOtherDialect(origin, cells, header.dialect());
+                        if (options.hasBackslashEscapes()) {
+                            warnOfUnclearCharacters(origin, cells, header.dialect(), parser);
+                        } else {
+                            warnOfOtherDialect(origin, cells, header.dialect());
+                        }
                         pass(origin, cells, columns);
                     }
                 } catch (BadRowException bad) {
@@ -83,15 +93,26 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
         }
     }
 
-    private void warnOfOtherDialect(Row.Origin origin, Cells cells, TableDialect dialect) {
-        if (options.hasBackslashEscapes()) {
-            if (cells.text(cells.texts().size() - 1).endsWith("\r")) {
-                sink.warn(
-                        origin,
-                        "a row ends with a carriage return, which is kept; if it is no data, give all lines the same ending");
-            }
-            return;
+    /** MySQL escapes neither carriage returns nor, unless it encloses cells, quotation marks. So both may be data or layout. */
+    private void warnOfUnclearCharacters(Row.Origin origin, Cells cells, TableDialect dialect, Cells.Parser parser) {
+        if (cells.text(cells.texts().size() - 1).endsWith("\r")) {
+            sink.warn(
+                    origin,
+                    "a row ends with a carriage return, which is kept; if it is no data, give all lines the same ending");
         }
+        if (parser.mayHaveDroppedReturns()) {
+            sink.warn(
+                    origin,
+                    "carriage returns at the ends of rows are left out, because the first line has one, but this row has none; if they are data, add a last column to the query");
+        }
+        if (!options.noQuotes && dialect.keepsQuotesOf(cells.texts())) {
+            sink.warn(
+                    origin,
+                    "quotation marks around a cell are kept; if they are data, add --no-quotes, and otherwise write the table without ENCLOSED BY");
+        }
+    }
+
+    private void warnOfOtherDialect(Row.Origin origin, Cells cells, TableDialect dialect) {
         boolean tabs = dialect.delimiter() == '\t';
         for (String cell : cells.texts()) {
             // Databases write TSV without quoting, so a quotation mark in their data can open a cell that one in a

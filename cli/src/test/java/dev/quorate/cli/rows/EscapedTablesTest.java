@@ -84,7 +84,35 @@ final class EscapedTablesTest {
     void aCarriageReturnThatMayBeALineEndGetsAWarning() throws Exception {
         Reading reading = Reading.of("key\tvalue\na\tb\r\n", ESCAPES);
         reading.gives("a=b\r");
-        reading.warns("carriage return");
+        reading.warns("carriage return, which is kept");
+
+        Reading first = Reading.of("a\tb\r\nc\td\n", ESCAPES, "--no-header");
+        first.gives("a=b", "c=d");
+        first.warns("carriage returns at the ends of rows are left out");
+    }
+
+    @Test
+    void linesThatEndWithACarriageReturnAloneAreRefused() throws Exception {
+        Reading.of("key\tvalue\ra\tb\r", ESCAPES).fails(1, "carriage returns alone");
+        Reading.of("a\tb\rc\td\r", ESCAPES, "--no-header").fails(1, "carriage returns alone");
+    }
+
+    @Test
+    void quotationMarksBetweenTabsAreNotKeptSilently() throws Exception {
+        String row = "7\t\"Oslo\"\n";
+        Reading reading = Reading.of(row, ESCAPES, "--no-header");
+        reading.gives("7=\"Oslo\"");
+        reading.warns("ENCLOSED BY");
+        assertThat(Reading.of(row, ESCAPES, "--no-header", "--no-quotes").warnings)
+                .isEmpty();
+        Reading.of("\"key\"\t\"value\"\n" + row, ESCAPES).fails(1, "ENCLOSED BY");
+    }
+
+    @Test
+    void theAdviceFitsATableWithEscapes() throws Exception {
+        Reading.of("key\tvalue\na\tb\tc\n", ESCAPES).fails(2, "needs a backslash");
+        assertThat(Reading.of("key\tvalue\n a\tb\n", ESCAPES).warnings)
+                .containsExactly("a key begins or ends with a space, which is kept");
     }
 
     @Test
