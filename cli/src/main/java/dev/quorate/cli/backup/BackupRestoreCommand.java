@@ -270,8 +270,8 @@ final class BackupRestoreCommand extends KvctlCommand {
     /** All but those that keep their settings. If an interrupted run has begun to change them, this one completes that. */
     private List<Bucket> reconfigured(SortedMap<String, Bucket> buckets) {
         return buckets.values().stream()
-                .filter(bucket ->
-                        !keepSettings || targets.values().stream().noneMatch(target -> bucket.equals(target.present())))
+                .filter(bucket -> !keepSettings
+                        || targets.values().stream().noneMatch(target -> Objects.equals(bucket, target.present())))
                 .toList();
     }
 
