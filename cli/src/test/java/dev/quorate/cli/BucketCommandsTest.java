@@ -113,6 +113,7 @@ class BucketCommandsTest {
 
     @Test
     void setAsksInATerminalBeforeAFeedLosesChanges() {
+        node.level = 7;
         assertThat(declining("bucket set carts --changes 3d").exitCode()).isZero();
 
         assertThat(declining("bucket set carts --changes 1d").err())

@@ -78,13 +78,15 @@ final class ClusterSecureCommand extends KvctlCommand {
             return;
         }
         if (report.plaintextClients().isEmpty()) {
-            Confirmation.askInTerminal(terminal(), "All ports of the cluster require TLS from now on.");
+            if (terminal().typedByHand().getAsBoolean()) {
+                Confirmation.question(terminal(), "All ports of the cluster require TLS from now on.");
+            }
             return;
         }
         String problem = "clients still use plaintext, and would be cut off: " + report.plaintextClients();
-        Confirmation.require(
-                terminal(),
-                "Some " + problem + ".",
-                CommandFailure.precondition(problem + "; nothing was changed", "give them ca.crt, or add --yes"));
+        if (!terminal().interactive()) {
+            throw CommandFailure.precondition(problem + "; nothing was changed", "give them ca.crt, or add --yes");
+        }
+        Confirmation.question(terminal(), "Some " + problem + ".");
     }
 }

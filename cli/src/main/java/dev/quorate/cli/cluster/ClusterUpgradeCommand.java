@@ -91,12 +91,12 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
                     + " tenth of the disk, or room for a second copy if the file system cannot punch holes. A node that lacks"
                     + " the room waits, and 'kvctl cluster status' shows the progress.");
         }
-        if (!yes) {
-            Confirmation.require(
-                    terminal(),
-                    "The cluster gets level " + upgrade.getLevel() + ".",
-                    CommandFailure.usage(
-                            "an upgrade cannot be undone; nothing was changed", "add --yes to confirm it"));
+        if (yes) {
+            return;
         }
+        if (!terminal().interactive()) {
+            throw CommandFailure.usage("an upgrade cannot be undone; nothing was changed", "add --yes to confirm it");
+        }
+        Confirmation.question(terminal(), "The cluster gets level " + upgrade.getLevel() + ".");
     }
 }

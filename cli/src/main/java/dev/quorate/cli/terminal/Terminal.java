@@ -6,8 +6,10 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The surroundings of a command, so that tests can run it without a process. Data goes to {@code out}, messages to {@code err}.
@@ -15,6 +17,7 @@ import java.util.Map;
  * @param out keeps bytes that are not UTF-8 when it prints text with them: see {@link RawText}
  * @param err for progress, hints and errors
  * @param interactive whether {@code err} is a terminal: only then, commands overwrite lines and use colours
+ * @param typedByHand whether a person has typed this command and sees its messages, which a script in a terminal does not imply
  */
 public record Terminal(
         InputStream in,
@@ -22,7 +25,19 @@ public record Terminal(
         PrintStream err,
         Map<String, String> environment,
         Path workingDirectory,
-        boolean interactive) {
+        boolean interactive,
+        BooleanSupplier typedByHand) {
+
+    /** For a command without a process of its own, which no script can have started. */
+    public Terminal(
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            Map<String, String> environment,
+            Path workingDirectory,
+            boolean interactive) {
+        this(in, out, err, environment, workingDirectory, interactive, () -> interactive);
+    }
 
     /** Text that the terminal cuts at its edge and does not wrap, so that a command can overwrite it: it has as many rows as lines. */
     public static String unwrapped(String text) {
@@ -43,7 +58,20 @@ public record Terminal(
                 new PrintStream(System.err, true, RawText.CHARSET),
                 System.getenv(),
                 currentDirectory(),
-                System.console() != null);
+                System.console() != null,
+                () -> System.console() != null
+                        && showsMessages()
+                        && Ancestry.ofSystem()
+                                .isTypedByHand(ProcessHandle.current().pid()));
+    }
+
+    /** With {@code 2>/dev/null}, nobody would see a question. */
+    private static boolean showsMessages() {
+        try {
+            return Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2"));
+        } catch (IOException unknown) {
+            return true;
+        }
     }
 
     /** Not from the JVM, which decodes the path by the locale: see {@link ProcessArguments}. */
