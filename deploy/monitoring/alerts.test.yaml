@@ -175,6 +175,25 @@ tests:
               next: kvctl node status
   - interval: 1m
     input_series:
+      - {series: 'quorate_ring_refused{job="quorate", instance="a"}', values: 0x4 1x20}
+      - {series: 'quorate_ring_abstaining{job="quorate", instance="a"}', values: 0x25}
+      - {series: 'quorate_ring_refused{job="quorate", instance="b"}', values: 0x25}
+      - {series: 'quorate_ring_abstaining{job="quorate", instance="b"}', values: 0x4 1x20}
+    alert_rule_test:
+      - {alertname: QuorateNodeCannotVote, eval_time: 19m}
+      - alertname: QuorateNodeCannotVote
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a refuses the ring of the voters, or cannot recover its votes. Changes of the cluster may fail.
+              next: kvctl cluster status
+          - exp_labels: {job: quorate, instance: b, severity: warning}
+            exp_annotations:
+              summary: b refuses the ring of the voters, or cannot recover its votes. Changes of the cluster may fail.
+              next: kvctl cluster status
+  - interval: 1m
+    input_series:
       - {series: 'quorate_storage_conversion_waits{job="quorate", instance="a"}', values: 0x4 1x20}
     alert_rule_test:
       - {alertname: QuorateConversionWaits, eval_time: 19m}

@@ -99,6 +99,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has hardly advanced in restoring its data for an hour. Stop no other node."
           next: kvctl repair status
+      - alert: QuorateNodeCannotVote
+        expr: quorate_ring_refused + quorate_ring_abstaining > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses the ring of the voters, or cannot recover its votes. Changes of the cluster may fail."
+          next: kvctl cluster status
       - alert: QuorateDamagedRecords
         expr: increase(quorate_records_damaged_total[1h]) + increase(quorate_scrub_records_damaged_total[1h]) > 0
         labels: {severity: warning}

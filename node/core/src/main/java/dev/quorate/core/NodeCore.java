@@ -116,9 +116,12 @@ public final class NodeCore {
         return whole().state();
     }
 
-    /** Whether the node serves, and is a voter that cannot vote yet. It must not count as ready, or the next voter would be stopped. */
+    /**
+     * Whether the node serves, and is a voter that cannot vote yet. It must not count as ready, or the next voter would be stopped. A voter whose
+     * votes no wait brings back does count: it would otherwise stay out of service, and hold up every rolling restart, although it has its data.
+     */
     public boolean recoversVotes() {
-        return state() == NodeState.READY && whole().topology().abstains();
+        return state() == NodeState.READY && whole().topology().awaitsVotes();
     }
 
     public WholeNode whole() {

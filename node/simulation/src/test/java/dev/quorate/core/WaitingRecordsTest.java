@@ -86,6 +86,17 @@ class WaitingRecordsTest {
     }
 
     @Test
+    void aDroppedBucketWaitsForItsSweep() {
+        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        world.put(VALUE, null);
+        world.changeBuckets(catalog -> catalog.without(world.key().bucketId()));
+
+        assertThat(only(Cause.SWEEP, world.b).records()).isOne();
+        world.cluster.pass(Duration.ofSeconds(3));
+        assertThat(waitingOn(world.b)).isEmpty();
+    }
+
+    @Test
     void dataBeyondTheBudgetIsEstimated() {
         String large = randomText(10_000);
         IntStream.iterate(0, key -> key + 1)

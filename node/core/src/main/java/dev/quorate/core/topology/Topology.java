@@ -19,6 +19,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class Topology {
     private final BucketChanges bucketChanges;
     private final FeedRestarts feedRestarts;
     private final RegisterRules rules;
+    private @Nullable VoteRecall recall;
     private boolean loaded;
 
     /** @param buckets of the configuration; they count until the ring has taken them over */
@@ -91,7 +93,8 @@ public final class Topology {
     }
 
     private void recallVotes() {
-        new VoteRecall(context.self(), keeper, acceptor, proposer, context.timers(), context.random()).begin();
+        recall = new VoteRecall(context.self(), keeper, acceptor, proposer, context.timers(), context.random());
+        recall.begin();
     }
 
     /** @param first the ring of the founding file, or the one with which this node was admitted */
@@ -174,6 +177,18 @@ public final class Topology {
     /** Whether this node is a voter that cannot vote yet. Until it can, the voters have one failure less to spare. */
     public boolean abstains() {
         return isForgetful() && Proposer.votersOf(List.of(state())).contains(context.self());
+    }
+
+    /** The voters that have lost their disks, if they are so many that this node, one of them, can vote only in a new generation. Otherwise empty. */
+    public List<NodeId> votersLostForGood() {
+        return recall == null || !abstains() ? List.of() : recall.lostForGood();
+    }
+
+    /** Whether this node abstains, and waiting for the other voters ends that. It does not if their votes are lost too, or this disk is full. */
+    public boolean awaitsVotes() {
+        return abstains()
+                && votersLostForGood().isEmpty()
+                && context.storage().refusal(Storage.WriteKind.REPLICA_MERGE) != Storage.Pressure.STORAGE_FULL;
     }
 
     /** The other voters that this node does not reach. */

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class VoteRecall {
     private @Nullable RingState acceptedElsewhere;
 
     private int attempt;
+    private List<NodeId> lostForGood = List.of();
 
     VoteRecall(
             NodeId self,
@@ -55,6 +57,11 @@ final class VoteRecall {
         this.proposer = proposer;
         this.wheel = wheel;
         this.random = random;
+    }
+
+    /** This node and the other voters without their memory, once it is certain that too few are left to restore it. Empty until then. */
+    List<NodeId> lostForGood() {
+        return lostForGood;
     }
 
     void begin() {
@@ -126,7 +133,32 @@ final class VoteRecall {
             acceptor.remember(ballot, accepted, ring, this::pause);
         } else {
             acceptedElsewhere = ring;
+            // A new cluster and an older copy only need all others to answer.
+            boolean needsMemories =
+                    !acceptor.isOutdated() && (ring != null || !known.version().isFirst());
+            if (needsMemories) {
+                noteLoss(ring == null ? List.of(known) : List.of(known, ring));
+            }
             pause();
+        }
+    }
+
+    /** A silent voter may come back with its memory, so only those count that have said that they lack it. */
+    private void noteLoss(List<RingState> rings) {
+        SortedSet<NodeId> lost = new TreeSet<>(List.of(self));
+        recalled.forEach((other, votes) -> {
+            if (votes.forgetful()) {
+                lost.add(other);
+            }
+        });
+        boolean tooFewLeft = rings.stream()
+                .flatMap(ring -> Stream.of(ring.voters(), ring.newVoters()))
+                .filter(voters -> !voters.isEmpty())
+                .anyMatch(voters ->
+                        voters.stream().filter(voter -> !lost.contains(voter)).count() < needed(voters));
+        if (tooFewLeft) {
+            lost.retainAll(Proposer.votersOf(rings));
+            lostForGood = List.copyOf(lost);
         }
     }
 
@@ -154,8 +186,6 @@ final class VoteRecall {
      * Whether every majority of these voters contains a node, other than this one, that answered and has its memory.
      */
     private boolean isEnough(List<NodeId> voters) {
-        int majority = voters.size() / 2 + 1;
-        int needed = voters.contains(self) ? voters.size() - majority + 1 : majority;
         int remembering = 0;
         for (NodeId voter : voters) {
             PeerReply.VotesRecalled votes = recalled.get(voter);
@@ -163,7 +193,12 @@ final class VoteRecall {
                 remembering++;
             }
         }
-        return remembering >= needed;
+        return remembering >= needed(voters);
+    }
+
+    private int needed(List<NodeId> voters) {
+        int majority = voters.size() / 2 + 1;
+        return voters.contains(self) ? voters.size() - majority + 1 : majority;
     }
 
     private void pause() {

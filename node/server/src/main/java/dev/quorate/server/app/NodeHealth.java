@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The node's state in gRPC's health service, the same on all its ports. Load balancers ask for the usual names, which say whether the node serves.
- * {@link #READY} also requires that the node answers reads of all its slots, and votes if it is a voter. A rolling restart waits for that before it stops the next node,
+ * {@link #READY} also requires that the node answers reads of all its slots, and is no voter that is still recovering its votes. A rolling restart waits for that before it stops the next node,
  * since too few replicas or voters may be left otherwise. A node that is not ready still takes writes and coordinates reads, so load balancers must not ask for {@link #READY}.
  */
 final class NodeHealth {

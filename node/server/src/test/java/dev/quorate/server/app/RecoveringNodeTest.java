@@ -81,8 +81,8 @@ class RecoveringNodeTest {
 
     /** Two nodes have one voter. It gets its slots back from the other node, but not its votes. */
     @Test
-    void aVoterThatCannotVoteIsNotReadyUntilTheAdviceIsFollowed(@TempDir Path folder) throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 2, "")) {
+    void aVoterWhoseVotesAreLostForGoodIsReadyAndNamesTheCure(@TempDir Path folder) throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 2, "metrics: {listen: '127.0.0.1:0'}\n")) {
             awaitReady(nodes, 1);
             awaitReady(nodes, 2);
             ClusterServiceGrpc.ClusterServiceBlockingStub second = ClusterServiceGrpc.newBlockingStub(nodes.admin(2));
@@ -91,19 +91,18 @@ class RecoveringNodeTest {
             wipe(folder.resolve("n1/data"));
             nodes.startNode(1);
 
-            await("n1 has its slots").atMost(SOON).until(() -> !status(nodes, 1).hasRecovery());
-            assertThat(status(nodes, 1).getState()).isEqualTo("RECOVERING");
-            assertThat(status(nodes, 1).getVotingProblem()).contains("kvctl cluster recover");
-            assertThat(health(nodes, 1, "")).isEqualTo(ServingStatus.SERVING);
-            assertThat(health(nodes, 1, NodeHealth.READY)).isEqualTo(ServingStatus.NOT_SERVING);
+            awaitReady(nodes, 1);
+            assertThat(probe(nodes.node(1), "/readyz")).isEqualTo(200);
+            assertThat(status(nodes, 1).getVotingProblem()).contains("'kvctl cluster recover n1'");
 
             RecoverClusterRequest.Builder recover =
                     RecoverClusterRequest.newBuilder().addLost("n1");
             recover.setConfirmation(second.recoverCluster(recover.build()).getConfirmationNeeded());
             second.recoverCluster(recover.build());
 
-            awaitReady(nodes, 1);
-            assertThat(status(nodes, 1).getVotingProblem()).isEmpty();
+            await("n1 has no problem")
+                    .atMost(SOON)
+                    .until(() -> status(nodes, 1).getVotingProblem().isEmpty());
         }
     }
 

@@ -397,7 +397,7 @@ class TopologyTest {
         assertThat(((ChangeOutcome.Rejected) outcome).rejection().details())
                 .containsEntry("abstaining", "n2")
                 .containsEntry("silent", "n3");
-        assertThat(world.node(2).topology().abstains()).isTrue();
+        assertThat(world.node(2).topology().awaitsVotes()).isTrue();
         assertThat(world.node(2).topology().unreachableVoters()).containsExactly(new NodeId(3));
 
         world.heal();
@@ -406,6 +406,35 @@ class TopologyTest {
         assertThat(world.node(2).topology().isForgetful()).isFalse();
         world.node(3).crash();
         committed(world.await(done -> world.node(1).topology().split(TIMEOUT, done)));
+    }
+
+    @Test
+    void votersThatHaveLostAMajorityOfDisksStopWaitingForTheirVotes() {
+        TopologyWorld world = new TopologyWorld(3);
+        committed(world.await(done -> world.node(1).topology().pause(true, TIMEOUT, done)));
+        world.pass(Duration.ofMillis(100));
+        world.node(1).crash();
+        world.node(2).crash();
+        world.node(1).wipe();
+        world.pass(Duration.ofSeconds(5));
+        Topology first = world.node(1).topology();
+        assertThat(first.awaitsVotes()).as("n2 may have its disk").isTrue();
+
+        world.node(2).wipe();
+        world.pass(Duration.ofSeconds(5));
+        List<NodeId> lost = List.of(new NodeId(1), new NodeId(2));
+        assertThat(first.votersLostForGood()).isEqualTo(lost);
+        assertThat(world.node(2).topology().awaitsVotes()).isFalse();
+
+        world.isolate(2);
+        world.pass(Duration.ofSeconds(5));
+        assertThat(first.awaitsVotes()).as("while n2 restarts").isFalse();
+
+        world.heal();
+        committed(world.await(done -> first.recover(lost, first.recoveryConfirmation(lost), TIMEOUT, done)));
+        world.pass(Duration.ofSeconds(5));
+        assertThat(first.isForgetful()).isFalse();
+        assertThat(first.votersLostForGood()).isEmpty();
     }
 
     @Test

@@ -24,11 +24,19 @@ public record VotingProblem(String text, String next) {
         if (!topology.abstains()) {
             return Optional.empty();
         }
+        List<String> lost = ProtoValues.names(topology.votersLostForGood());
+        if (!lost.isEmpty()) {
+            return Optional.of(new VotingProblem(
+                    "cannot vote, and the cluster can make no change, because the votes of " + String.join(", ", lost)
+                            + " were lost with their disks. Reads and writes still work",
+                    "choose new voters with 'kvctl cluster recover " + String.join(" ", lost)
+                            + "', as docs/operations.md describes"));
+        }
         List<String> missing = ProtoValues.names(topology.unreachableVoters());
         return Optional.of(new VotingProblem(
                 "does not vote on changes of the cluster until it has recovered its votes from the other voters",
                 missing.isEmpty()
-                        ? "wait a few seconds. If this stays, a majority of the voters has lost its disks: name those in 'kvctl cluster recover'"
+                        ? "wait a few seconds. If this stays, free space on the voters whose disks are full"
                         : "start " + String.join(", ", missing) + ", which it cannot reach"));
     }
 
