@@ -321,7 +321,8 @@ class ClusterCommandsTest {
         assertThat(kvctl("cluster", "cancel", "--all").err()).startsWith("2 moves cancelled in ring ");
         assertThat(kvctl("cluster", "split").err()).startsWith("8 slots in ring ");
         assertThat(kvctl("cluster", "recover", "n1", "--yes").err())
-                .isEqualTo("ring 1.2, voters are n2\nnext: kvctl cluster replace NODE, for each lost node\n");
+                .isEqualTo(
+                        "ring 1.2, voters are n2\nnext: kvctl cluster replace NODE, for each lost node that does not run\n");
     }
 
     @Test

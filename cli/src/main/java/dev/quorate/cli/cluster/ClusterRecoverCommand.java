@@ -53,7 +53,7 @@ public final class ClusterRecoverCommand extends KvctlCommand {
         } else {
             say("ring " + ClusterChanges.ring(recovered.getRingVersion()) + ", voters are "
                     + String.join(", ", recovered.getVotersList()));
-            say("next: kvctl cluster replace NODE, for each lost node");
+            say("next: kvctl cluster replace NODE, for each lost node that does not run");
         }
         return ExitCode.OK;
     }
