@@ -52,14 +52,15 @@ public record Terminal(
     }
 
     public static Terminal ofProcess(StandardOutput out) {
+        boolean interactive = System.console() != null;
         return new Terminal(
                 System.in,
                 new PrintStream(out, true, RawText.CHARSET),
                 new PrintStream(System.err, true, RawText.CHARSET),
                 System.getenv(),
                 currentDirectory(),
-                System.console() != null,
-                () -> System.console() != null
+                interactive,
+                () -> interactive
                         && showsMessages()
                         && Ancestry.ofSystem()
                                 .isTypedByHand(ProcessHandle.current().pid()));

@@ -12,7 +12,6 @@ import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Move;
-import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -90,14 +89,13 @@ class WaitingRecordsTest {
     void aDroppedBucketWaitsForItsSweep() {
         world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
         world.put(VALUE, null);
-        // The node stores the ring, and then nothing more.
-        var disk = world.cluster.node(world.b).storage;
-        world.replica(world.b).node().ring().onChange((before, now) -> disk.refuse(Storage.Pressure.OVERLOADED));
+        // The sweep reads each record before it erases it, and the survey only scans.
+        world.cluster.node(world.b).storage.holdReads();
         world.changeBuckets(catalog -> catalog.without(world.key().bucketId()));
-
         assertThat(only(Cause.SWEEP, world.b).records()).isOne();
-        disk.refuse(null);
-        world.cluster.pass(Duration.ofSeconds(10));
+
+        world.cluster.node(world.b).storage.releaseReads();
+        world.cluster.pass(Duration.ofSeconds(3));
         assertThat(waitingOn(world.b)).isEmpty();
     }
 
