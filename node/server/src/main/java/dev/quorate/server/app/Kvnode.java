@@ -8,6 +8,7 @@ import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.lmdb.DirectoryInUseException;
 import dev.quorate.server.lmdb.LmdbStorage;
+import dev.quorate.server.lmdb.UnreadablePages;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.HostLookup;
@@ -131,7 +132,11 @@ public final class Kvnode extends CommandBase {
     /** Returns when the process is to stop. */
     private static int run(NodeSettings settings, PrintWriter out) throws Exception {
         LogSetup.nodeIs(settings.label(), settings.logLevel().name());
-        Thread.setDefaultUncaughtExceptionHandler(Kvnode::threadEnded);
+        Thread starter = Thread.currentThread();
+        Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> threadEnded(
+                thread,
+                thread == starter,
+                UnreadablePages.explain(settings.storage().directory(), cause)));
         NodeProcess node = NodeProcess.start(
                 settings,
                 Kvnode::die,
@@ -169,9 +174,9 @@ public final class Kvnode extends CommandBase {
         }
     }
 
-    /** After an error of the JVM itself, the node would go on without that thread's work. */
-    private static void threadEnded(Thread thread, Throwable cause) {
-        if (Watched.errorIn(cause) instanceof VirtualMachineError) {
+    /** After an error of the JVM itself, the node would go on without that thread's work. Without the starting thread, its loops would keep alive a process that never serves. */
+    private static void threadEnded(Thread thread, boolean starts, Throwable cause) {
+        if (starts || Watched.errorIn(cause) instanceof VirtualMachineError) {
             die("thread " + thread.getName() + " has ended", cause);
         }
         LoggerFactory.getLogger(Kvnode.class).error("thread {} has ended because of a defect", thread.getName(), cause);

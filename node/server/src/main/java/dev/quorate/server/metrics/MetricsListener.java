@@ -1,6 +1,7 @@
 package dev.quorate.server.metrics;
 
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.TransportErrors;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -177,8 +178,8 @@ public final class MetricsListener implements AutoCloseable {
             answered = true;
             String uri = asked.uri();
             String path = uri.contains("?") ? uri.substring(0, uri.indexOf('?')) : uri;
-            var unused = answerTo(asked.method(), path)
-                    .whenComplete((answer, thrown) -> answer(context, answer != null ? answer : failure(thrown)));
+            NettyEventLoop.escalateErrorOf(answerTo(asked.method(), path)
+                    .whenComplete((answer, thrown) -> answer(context, answer != null ? answer : failure(thrown))));
         }
 
         private CompletionStage<HttpAnswer> answerTo(HttpMethod method, String path) {
@@ -223,7 +224,7 @@ public final class MetricsListener implements AutoCloseable {
         /** The client closed the connection, or sent something other than HTTP. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-            NettyEventLoop.escalate(thrown);
+            TransportErrors.examine(thrown);
             end(context.channel());
         }
     }

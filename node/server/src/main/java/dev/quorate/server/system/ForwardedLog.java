@@ -40,7 +40,7 @@ final class ForwardedLog extends Handler {
     @Override
     public void publish(LogRecord record) {
         Throwable thrown = record.getThrown();
-        NettyEventLoop.escalate(thrown);
+        TransportErrors.examine(thrown);
         if (CONNECTIONS.getName().equals(record.getLoggerName())) {
             return;
         }

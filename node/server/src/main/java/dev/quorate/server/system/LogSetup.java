@@ -90,7 +90,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         @Override
         protected void append(ILoggingEvent event) {
             if (event.getThrowableProxy() instanceof ThrowableProxy thrown) {
-                NettyEventLoop.escalate(thrown.getThrowable());
+                TransportErrors.examine(thrown.getThrowable());
             }
         }
     }

@@ -95,8 +95,8 @@ public final class NettyEventLoop implements EventLoop {
     }
 
     /**
-     * Treats an {@link Error} among the causes of a failure like one of a task, if the caller runs on a loop. Netty, gRPC and stages catch everything, and end at
-     * most a connection. But an error can strike between any two steps of core: Java reports an unreadable page of a mapped file some time after the read.
+     * Treats an {@link Error} among the causes of a failure like one of a task, if the caller runs on a loop. Stages catch everything, but an error can strike between
+     * any two steps of core: Java reports an unreadable page of a mapped file some time after the read. For what netty and gRPC catch, see {@link TransportErrors}.
      */
     public static void escalate(@Nullable Throwable failure) {
         Error error = Watched.errorIn(failure);

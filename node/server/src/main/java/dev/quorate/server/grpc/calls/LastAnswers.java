@@ -1,6 +1,6 @@
 package dev.quorate.server.grpc.calls;
 
-import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.TransportErrors;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -100,7 +100,7 @@ final class LastAnswers extends Http2ConnectionAdapter implements Http2Lifecycle
 
     @Override
     public void onError(ChannelHandlerContext context, boolean outbound, Throwable cause) {
-        NettyEventLoop.escalate(cause);
+        TransportErrors.examine(cause);
         handler.onError(context, outbound, cause);
     }
 }

@@ -17,6 +17,7 @@ import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.peer.ConnectionLiveness.ConnectionState;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.TransportErrors;
 import dev.quorate.server.tls.Handshakes;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.Attributes;
@@ -434,7 +435,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
 
     @Override
     public void onError(Throwable thrown) {
-        NettyEventLoop.escalate(thrown);
+        TransportErrors.examine(thrown);
         Handshakes.Mismatch mismatch = Handshakes.mismatch(thrown).orElse(null);
         if (mismatch != null) {
             onLoop(() -> {
