@@ -9,6 +9,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -97,6 +98,22 @@ final class BadDirectoryIT {
 
         flip(segment, damaged + FRAME_HEADER_BYTES + 5);
         assertStartsWithEverything();
+    }
+
+    @Test
+    void theAdvisedSalvageOfADamagedLogKeepsTheWritesBeforeTheDamage() throws Exception {
+        node.kill();
+        Path segment = segments().get(0);
+        String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
+        flip(segment, content.indexOf("value" + KEYS / 2));
+        assertComplains(run(), 1, "an empty file 'salvage' in storage.dir");
+
+        Path salvage = Files.createFile(data.resolve("salvage"));
+        node.start();
+        cluster.awaitReady();
+
+        assertThat(salvage).doesNotExist();
+        assertFirstKeysAreThere(KEYS / 2);
     }
 
     @Test
@@ -245,9 +262,13 @@ final class BadDirectoryIT {
     }
 
     private void assertEverythingIsThere() {
+        assertFirstKeysAreThere(KEYS);
+    }
+
+    private void assertFirstKeysAreThere(int keys) {
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            for (int i = 0; i < KEYS; i++) {
+            for (int i = 0; i < keys; i++) {
                 assertThat(bucket.get("key" + i).value()).isEqualTo("value" + i);
             }
         }
