@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.Loss;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -224,6 +226,35 @@ class ClusterCommandsTest {
         assertThat(run.exitCode()).isEqualTo(8);
         assertThat(run.err())
                 .contains("paused: kvctl cluster resume", "3 moves are left after 1ms", "next: they continue");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cluster commit", "cluster commit --wait", "hints wait --for 1ms"})
+    void aCommandThatLostKeysHoldUpNamesTheCureOnce(String command) {
+        kvctl("cluster", "weight", "n2", "2");
+        losesKeys();
+        assertThat(kvctl(command.split(" ")).err()).containsOnlyOnce("'kvctl repair accept-loss n2'");
+    }
+
+    @Test
+    void transfersNameLostKeysBesideTheirDataAndWithEachTableOfAWatch() {
+        kvctl("cluster", "weight", "n2", "2");
+        kvctl("cluster", "commit");
+        kvctl("cluster", "pause");
+        losesKeys();
+        Run once = kvctl("cluster", "transfers");
+        assertThat(once.err()).contains("'kvctl repair accept-loss n2'");
+        assertThat(once.out()).doesNotContain("accept-loss");
+
+        losesKeys();
+        assertThat(kvctl("cluster", "transfers", "--watch", "--rounds", "1").out())
+                .contains("\nNext: 'kvctl repair accept-loss n2'");
+    }
+
+    private void losesKeys() {
+        node.statuses.add(GetNodeStatusResponse.newBuilder()
+                .setLoss(Loss.newBuilder().setRecords(1))
+                .build());
     }
 
     @Test

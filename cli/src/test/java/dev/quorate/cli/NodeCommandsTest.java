@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.Loss;
 import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.StorageProgress;
 import dev.quorate.proto.admin.v1.WaitCause;
@@ -61,11 +62,17 @@ class NodeCommandsTest {
     }
 
     @Test
-    void clusterStatusNamesLostKeysAsAProblem() {
+    void bothStatusesNameLostKeysWithTheCure() {
         GetNodeStatusResponse.Builder lost =
-                using(100).addStorageWarnings("keys are lost. Next: 'kvctl repair accept-loss n2'");
-        answers(lost, lost);
-        assertThat(kvctl("cluster status").out()).contains("lost keys, see below", "n2: keys are lost. Next:");
+                using(100).setLoss(Loss.newBuilder().setSlots(2).addBuckets("carts"));
+        answers(lost);
+        assertThat(kvctl("cluster status").out())
+                .contains("lost keys, see below", "2 slots of bucket carts", "'kvctl repair accept-loss n2'");
+        answers(lost);
+        assertThat(kvctl("node status n2").out()).contains("'kvctl repair accept-loss n2'");
+        answers(lost);
+        assertThat(kvctl("cluster status -o json").out())
+                .contains("\"loss\":{\"slots\":2,\"buckets\":[\"carts\"],\"records\":0}");
     }
 
     @Test

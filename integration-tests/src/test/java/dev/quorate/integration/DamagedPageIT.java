@@ -7,8 +7,11 @@ import dev.quorate.integration.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.server.system.DamageAdvice;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -94,6 +97,7 @@ class DamagedPageIT {
             String watch = "watch --until-complete --cursor-file " + folder.resolve("cursor");
             cluster.succeeds(node, watch);
             assertThat(cluster.succeeds(node, "repair accept-loss n1")).contains("no lost keys");
+            cluster.succeeds(node, "backup create " + folder.resolve("sound"));
             node.shutDown();
             RecordFiles.zeroPagesOfRunsWith(node.data(), LOST);
             cluster.start(node);
@@ -106,9 +110,7 @@ class DamagedPageIT {
             cluster.start(node);
             cluster.awaitHealthy();
             assertIsDamaged(cluster, node);
-            Ended scan = cluster.kvctl(node, "scan");
-            assertThat(scan.exitCode()).isNotZero();
-            assertThat(scan.said()).contains("kvctl repair accept-loss");
+            assertBlockedCommandsNameTheCure(cluster, node);
             assertThat(cluster.kvctl(node, "cluster status").said())
                     .contains("lost keys, see below", "kvctl repair accept-loss n1");
             Ended status = cluster.kvctl(node, "repair status");
@@ -124,9 +126,37 @@ class DamagedPageIT {
             cluster.succeeds(node, "repair status");
             assertThat(cluster.kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
             assertThat(cluster.succeeds(node, "scan").lines()).hasSizeGreaterThan(KEYS * 3 / 4);
-            cluster.succeeds(node, "put unlucky again --if-absent");
+            cluster.succeeds(node, "backup restore " + folder.resolve("sound") + " --bucket default --as earlier");
+            cluster.succeeds(node, "bucket copy earlier default --undelete");
+            assertThat(cluster.succeeds(node, "get unlucky")).contains(LOST);
+            assertThat(cluster.succeeds(node, "scan").lines().filter(line -> line.matches("k[0-9]+\\b.*")))
+                    .hasSize(KEYS);
+            assertThat(cluster.succeeds(node, "cluster status")).doesNotContain("lost");
             endsAtAnUnreadablePageAndIsSalvaged(cluster, node);
         }
+    }
+
+    private void assertBlockedCommandsNameTheCure(SeededCluster cluster, SeededNode node) throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"key\":\"unlucky\",\"value\":\"new\"}\n");
+        cluster.succeeds(node, "bucket create copy");
+        for (String command : List.of(
+                "put unlucky new",
+                "del unlucky",
+                "mget k1 unlucky",
+                "mput unlucky=new",
+                "key resolve unlucky --value new",
+                "import " + rows,
+                "scan",
+                "export " + folder.resolve("export.jsonl"),
+                "backup create " + folder.resolve("blocked"),
+                "bucket copy default copy",
+                "del --prefix unlucky --yes",
+                "watch --existing --until-complete")) {
+            Ended blocked = cluster.kvctl(node, command);
+            assertThat(blocked.exitCode()).as("%s", blocked).isIn(1, 9);
+            assertThat(blocked.said()).as(command).contains("kvctl repair accept-loss");
+        }
+        assertThat(cluster.succeeds(node, "key inspect unlucky")).contains("kvctl repair accept-loss n1");
     }
 
     /** A file that is shortened under its map stands for a bad sector: the system signals both alike. */

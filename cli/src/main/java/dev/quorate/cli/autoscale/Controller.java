@@ -77,6 +77,9 @@ final class Controller {
                     look.decision().getNodes() + " nodes, " + look.decision().getNeeded() + " needed, "
                             + look.decision().getWanted() + " wanted; "
                             + inventory.machines().size() + " machines");
+            if (members.getMoves() > 0) {
+                cluster.lostKeys().forEach(warning -> report(Event.Kind.WAITS, warning));
+            }
             carryOut(look, Step.after(look, memory, settings.timing()));
             return true;
         });

@@ -4,6 +4,7 @@ import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.ExpectedNode;
+import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -80,6 +81,11 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
     @Override
     public GetAutoscaleResponse decision() {
         return admin().call(Stubs::getAutoscale);
+    }
+
+    @Override
+    public List<String> lostKeys() {
+        return new LostKeysNotice(admin()).current();
     }
 
     @Override

@@ -14,6 +14,9 @@ interface ScaledCluster {
 
     GetAutoscaleResponse decision();
 
+    /** A warning with the cure for each member whose lost keys keep slots from moving. */
+    List<String> lostKeys();
+
     GetPlanResponse plan(List<StagedChange> changes);
 
     void commit(String planId, List<StagedChange> changes);

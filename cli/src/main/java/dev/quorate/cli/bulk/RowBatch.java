@@ -296,9 +296,11 @@ final class RowBatch {
         }
     }
 
-    /** Whether the key or its value is the cause, for example by its size, so that the other rows can still be stored. */
+    /** Whether the key or its value is the cause, for example by its size or its damaged record, so that the other rows can still be stored. */
     private static boolean isOfTheRow(Status error) {
-        return error.getCode() == Code.INVALID_ARGUMENT_VALUE || error.getCode() == Code.ABORTED_VALUE;
+        return error.getCode() == Code.INVALID_ARGUMENT_VALUE
+                || error.getCode() == Code.ABORTED_VALUE
+                || error.getCode() == Code.DATA_LOSS_VALUE;
     }
 
     private CommandFailure failure(KeyState first) {

@@ -3,6 +3,7 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
@@ -81,7 +82,7 @@ public final class ClusterCommitCommand extends KvctlCommand {
                 say("done after " + Quantities.duration(progress.took().toMillis()));
                 json.addProperty("millis", progress.took().toMillis());
             } else if (committed.getMoves() > 0) {
-                LostKeysNotice.lines(admin).forEach(this::say);
+                new LostKeysNotice(admin).current().forEach(this::say);
                 say("next: kvctl cluster transfers --watch");
             }
             if (options().json()) {

@@ -259,8 +259,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
         if (!entry.problem().isEmpty()) {
             return entry.problem();
         }
-        if (entry.status() != null
-                && new StorageReport(entry.status()).lostKeys().isPresent()) {
+        if (entry.status() != null && entry.status().hasLoss()) {
             return "lost keys, see below";
         }
         if (!entry.storageProblem().isEmpty()) {

@@ -3,6 +3,7 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -36,25 +37,32 @@ public final class ClusterTransfersCommand extends KvctlCommand {
     protected ExitCode run() throws InterruptedException {
         ExitCode exitCode = ExitCode.OK;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            List<String> losses = null;
+            LostKeysNotice lostKeys = new LostKeysNotice(admin);
             while (watching.next(terminal())) {
                 Transfers transfers = Transfers.of(admin);
-                if (losses == null) {
-                    losses = transfers.list().isEmpty() ? List.of() : LostKeysNotice.lines(admin);
-                }
+                boolean moving = !transfers.list().isEmpty();
                 if (options().json()) {
                     printJson(json(transfers));
                 } else {
+                    // A watch clears the screen and cuts long lines, so each table comes with the warnings, a sentence
+                    // a line.
+                    List<String> warnings = moving && watching.on() ? lostKeys.current() : List.of();
                     watching.print(
                             options(),
-                            losses.stream().map(line -> line + "\n").collect(Collectors.joining()) + text(transfers));
+                            text(transfers)
+                                    + warnings.stream()
+                                            .map(line -> line.replace(". ", ".\n") + "\n")
+                                            .collect(Collectors.joining()));
                     if (!watching.on()) {
                         transfers.silent().forEach((node, problem) -> say(node + " does not answer: " + problem));
                     }
                 }
                 exitCode = transfers.silent().isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
-                if (transfers.list().isEmpty()) {
+                if (!moving) {
                     break;
+                }
+                if (options().json() || !watching.on()) {
+                    lostKeys.news().forEach(this::say);
                 }
             }
         }

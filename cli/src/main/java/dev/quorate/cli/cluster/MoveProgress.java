@@ -2,6 +2,7 @@ package dev.quorate.cli.cluster;
 
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
@@ -20,12 +21,10 @@ public final class MoveProgress {
     private static final int BAR = 30;
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
-    private static final Duration BETWEEN_LOOKS_FOR_LOSS = Duration.ofMinutes(1);
 
     private final PrintStream err;
     private final boolean animated;
     private final long beganNanos = System.nanoTime();
-    private long lookForLossAtNanos = beganNanos;
     private int most;
     private String shown = "";
     private long shownNanos;
@@ -42,6 +41,7 @@ public final class MoveProgress {
      */
     public void await(AdminConnection admin, Duration patience) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        LostKeysNotice lostKeys = new LostKeysNotice(admin);
         int silences = 0;
         while (true) {
             GetClusterResponse cluster;
@@ -60,8 +60,11 @@ public final class MoveProgress {
                     .filter(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_DRAINING)
                     .map(Member::getId)
                     .toList();
-            if (cluster.getMoves() > 0 && System.nanoTime() - lookForLossAtNanos >= 0) {
-                nameLostKeys(admin);
+            if (cluster.getMoves() > 0) {
+                for (String line : lostKeys.news()) {
+                    endLine();
+                    err.println(line);
+                }
             }
             show(cluster, leaving);
             if (cluster.getMoves() == 0 && leaving.isEmpty() && !cluster.hasGrowth()) {
@@ -79,14 +82,6 @@ public final class MoveProgress {
             }
             Thread.sleep(POLL.toMillis());
         }
-    }
-
-    private void nameLostKeys(AdminConnection admin) {
-        for (String line : LostKeysNotice.lines(admin)) {
-            endLine();
-            err.println(line);
-        }
-        lookForLossAtNanos = System.nanoTime() + BETWEEN_LOOKS_FOR_LOSS.toNanos();
     }
 
     private void show(GetClusterResponse cluster, List<String> leaving) {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.connect.Losses;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.DiskUsage;
@@ -8,7 +9,6 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.StorageProgress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The storage of one node, as every status shows it. A node of a release below level 7 reports its data, but not its disk in use. */
 public record StorageReport(GetNodeStatusResponse status) {
@@ -39,6 +39,9 @@ public record StorageReport(GetNodeStatusResponse status) {
     /** One line for each problem, warning and piece of work under way. */
     public List<String> notes(String node) {
         List<String> notes = new ArrayList<>();
+        if (status.hasLoss()) {
+            notes.add(Losses.warning(node, status.getLoss()));
+        }
         if (!status.getStorageProblem().isEmpty()) {
             notes.add(node + ": " + status.getStorageProblem());
         }
@@ -50,13 +53,6 @@ public record StorageReport(GetNodeStatusResponse status) {
         }
         status.getStorageWarningsList().forEach(warning -> notes.add(node + ": " + warning));
         return notes;
-    }
-
-    /** The node's warning, with the cure, if it has lost keys that no other replica has. */
-    Optional<String> lostKeys() {
-        return status.getStorageWarningsList().stream()
-                .filter(warning -> warning.contains("kvctl repair accept-loss"))
-                .findFirst();
     }
 
     /** The line for a compaction that is under way. */
@@ -89,6 +85,9 @@ public record StorageReport(GetNodeStatusResponse status) {
         }
         if (status.hasCompaction()) {
             json.add("compaction", json(status.getCompaction()));
+        }
+        if (status.hasLoss()) {
+            json.add("loss", Losses.json(status.getLoss()));
         }
         if (status.getStorageWarningsCount() > 0) {
             json.add("storageWarnings", Json.strings(status.getStorageWarningsList()));

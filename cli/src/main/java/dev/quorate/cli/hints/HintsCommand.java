@@ -2,6 +2,7 @@ package dev.quorate.cli.hints;
 
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -53,11 +54,15 @@ abstract class HintsCommand extends KvctlCommand {
         protected ExitCode run() throws InterruptedException {
             long giveUpAtNanos = System.nanoTime() + patience.toNanos();
             try (AdminConnection admin = AdminConnection.of(options())) {
+                LostKeysNotice lostKeys = new LostKeysNotice(admin);
                 while (true) {
                     HintKeepers keepers = HintKeepers.of(admin, owner);
                     if (keepers.keys() == 0 && keepers.silent().isEmpty()) {
                         say("no hints left");
                         return ExitCode.OK;
+                    }
+                    if (keepers.keys() > 0) {
+                        lostKeys.news().forEach(this::say);
                     }
                     if (System.nanoTime() >= giveUpAtNanos) {
                         say(keepers.keys() + " hints left after " + DurationConverter.text(patience));

@@ -45,7 +45,7 @@ public final class KeyInspectCommand extends KeyCommand {
             }
             json.add("replicas", Json.array(response.getReplicasList(), KeyInspectCommand::json));
             printJson(json);
-            sayCut(response);
+            sayRemarks(response);
             return ExitCode.OK;
         }
         Table table = new Table("NODE", "STATE", "KEPT FOR", "VALUE", "VERSION", Siblings.EXPIRES, "CONTEXT")
@@ -76,11 +76,18 @@ public final class KeyInspectCommand extends KeyCommand {
             }
         }
         print(table);
-        sayCut(response);
+        sayRemarks(response);
         return ExitCode.OK;
     }
 
-    private void sayCut(InspectKeyResponse response) {
+    private void sayRemarks(InspectKeyResponse response) {
+        for (Replica replica : response.getReplicasList()) {
+            if (replica.getError().equals("CORRUPT")) {
+                say(replica.getNode()
+                        + " has a damaged record, and fetches it from the other owners. Without another replica, the key fails until 'kvctl repair accept-loss "
+                        + replica.getNode() + "' gives it up");
+            }
+        }
         if (response.getValuesCutTo() > 0) {
             say("longer values are cut to " + response.getValuesCutTo()
                     + " bytes, since the values of all replicas do not fit into one answer; kvctl get prints them"

@@ -3,6 +3,7 @@ package dev.quorate.cli.repair;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Losses;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;

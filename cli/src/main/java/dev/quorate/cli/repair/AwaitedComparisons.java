@@ -1,6 +1,7 @@
 package dev.quorate.cli.repair;
 
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The comparisons that {@code repair start} asks for. Each is done when an exchange that began after the request is complete. */
 final class AwaitedComparisons {
@@ -39,9 +41,11 @@ final class AwaitedComparisons {
     }
 
     /** @throws CommandFailure if a node is unreachable, or the time is up */
-    void await(AdminConnection admin, Duration patience) throws InterruptedException {
+    void await(AdminConnection admin, Duration patience, Consumer<String> warnings) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        LostKeysNotice lostKeys = new LostKeysNotice(admin);
         for (int left = left(admin); left > 0; left = left(admin)) {
+            lostKeys.news().forEach(warnings);
             if (System.nanoTime() - giveUpAtNanos >= 0) {
                 throw new CommandFailure(
                         ExitCode.DEADLINE,

@@ -105,7 +105,7 @@ public final class RepairStartCommand extends KvctlCommand {
         }
         if (await) {
             try (AdminConnection admin = AdminConnection.of(options())) {
-                awaited.await(admin, patience);
+                awaited.await(admin, patience, this::say);
             }
             say("all comparisons are complete");
         }

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.connect.Losses;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.link.LinkSummary;
 import dev.quorate.cli.terminal.CommandFailure;

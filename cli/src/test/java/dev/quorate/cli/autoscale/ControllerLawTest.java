@@ -35,6 +35,19 @@ class ControllerLawTest {
         }
     }
 
+    @Test
+    void lostKeysAreNamedWhileSlotsWaitToMove() {
+        World world = new World(0);
+        world.faulty = false;
+        world.cluster.lostKeys.add("n1 has lost keys");
+        world.runFor(Duration.ofMinutes(1));
+        assertThat(world.log).noneMatch(line -> line.contains("lost keys"));
+
+        world.cluster.wanted.put("rack1", 4);
+        world.runFor(Duration.ofMinutes(20));
+        assertThat(world.log).anyMatch(line -> line.contains("n1 has lost keys"));
+    }
+
     private static final class Killed extends Error {}
 
     private static final class World implements Machines {

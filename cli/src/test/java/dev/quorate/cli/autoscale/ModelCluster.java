@@ -30,6 +30,7 @@ final class ModelCluster implements ScaledCluster {
     /** By rack; a rack that is absent wants what it has. */
     final Map<String, Integer> wanted = new TreeMap<>();
 
+    final List<String> lostKeys = new ArrayList<>();
     final List<List<StagedChange>> commits = new ArrayList<>();
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
     int least = 3;
@@ -142,6 +143,11 @@ final class ModelCluster implements ScaledCluster {
                 .mapToInt(node -> node.is(MemberStatus.MEMBER_STATUS_NORMAL) ? SHARE - node.slots : node.slots)
                 .sum();
         return cluster.setMoves(moves).build();
+    }
+
+    @Override
+    public List<String> lostKeys() {
+        return List.copyOf(lostKeys);
     }
 
     @Override

@@ -237,7 +237,7 @@ final class LinkSender {
                 "too large for a message or the commit log of " + there
                         + ": resolve its siblings (kvctl key resolve), or delete it";
             case STORAGE_FULL -> "a disk in " + there + " is full";
-            case CORRUPT -> there + " is replacing its damaged record";
+            case CORRUPT -> there + " has a damaged record; if this stays, run 'kvctl repair status' there";
             case NOT_READY -> "too few of its replicas in " + there + " are reachable";
             default -> there + " refuses it: " + refusal;
         };

@@ -385,7 +385,7 @@ final class DamagedDirectory implements AutoCloseable {
 
     private void acceptLossIfAdvised(List<String> failing) {
         RepairServiceGrpc.RepairServiceBlockingStub repair = RepairServiceGrpc.newBlockingStub(admin);
-        if (status().getStorageWarningsList().stream().anyMatch(warning -> warning.contains("accept-loss n1"))) {
+        if (status().hasLoss()) {
             failing.forEach(key -> report(key, ABSENT));
             repair.acceptLoss(AcceptLossRequest.getDefaultInstance());
         }

@@ -126,7 +126,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());
         if (!loss.isEmpty()) {
-            response.addStorageWarnings(words(loss));
+            response.setLoss(RepairGrpcService.loss(loss));
         }
         addStorage(response, stored);
         VotingProblem.of(core.whole().topology())
@@ -135,17 +135,6 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             response.setRecovery(recovery(repair));
         }
         return response.build();
-    }
-
-    /** kvctl recognises this warning by the command that it names. */
-    private String words(LossReport loss) {
-        String keys = loss.slots() == 0
-                ? "keys are lost (damaged records: " + loss.records() + ")"
-                : "keys of " + (loss.buckets().size() == 1 ? "bucket " : "the buckets ")
-                        + String.join(", ", loss.buckets()) + " may be lost (damaged slots: " + loss.slots() + ")";
-        return keys + ", and no other replica has them. Their reads fail, and so do scans, exports and backups; their"
-                + " slots do not move. Next: 'kvctl repair accept-loss " + node
-                + "', and then bring them back from a backup";
     }
 
     private static void addStorage(GetNodeStatusResponse.Builder response, StorageStats stored) {

@@ -98,7 +98,7 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
         // A failed log ends the process.
         NettyEventLoop.escalateErrorOf(core.call(shard -> shard.replica().lost().accept())
                 .thenAccept(losses -> {
-                    Loss accepted = loss(losses);
+                    Loss accepted = loss(LossReport.sum(losses));
                     if (!accepted.equals(Loss.getDefaultInstance())) {
                         LOG.warn(
                                 "an operator has accepted the loss of {} damaged records, and of keys of the buckets {} in {} slots",
@@ -115,8 +115,7 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
                 }));
     }
 
-    private static Loss loss(List<LossReport> shards) {
-        LossReport sum = LossReport.sum(shards);
+    static Loss loss(LossReport sum) {
         return Loss.newBuilder()
                 .setSlots(sum.slots())
                 .addAllBuckets(sum.buckets())
@@ -131,7 +130,7 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
                 .setSuspectLeaves(status.suspectLeaves())
                 .setScrubbedLeaves(status.scrubbedLeaves())
                 .setDamagedSpans(core.whole().damagedSpans().ranges().size())
-                .setLoss(loss(losses))
+                .setLoss(loss(LossReport.sum(losses)))
                 .setDamagedRecords(status.damagedRecords());
         for (RepairStatus.PeerStatus peer : status.peers()) {
             response.addPeers(GetRepairStatusResponse.Peer.newBuilder()
