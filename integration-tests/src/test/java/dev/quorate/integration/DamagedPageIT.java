@@ -163,7 +163,7 @@ class DamagedPageIT {
     private static void endsAtAnUnreadablePageAndIsSalvaged(SeededCluster cluster, SeededNode node) throws Exception {
         cluster.succeeds(node, "node compact");
         RecordFiles.shortenRuns(node.data());
-        cluster.kvctl(node, "--timeout 3s get unlucky");
+        cluster.kvctl(node, "get unlucky");
         node.awaitLine("cannot deliver a page");
         assertThat(node.awaitEnd()).isOne();
 
