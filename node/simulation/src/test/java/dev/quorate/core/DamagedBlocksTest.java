@@ -27,7 +27,10 @@ import dev.quorate.core.replica.LostKeys;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.TransferStatus;
@@ -295,7 +298,8 @@ class DamagedBlocksTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAcceptedLossMakesTheKeyAbsentForGood(boolean wholeBlock) {
-        ManualCluster one = new ManualCluster(1, 1, Bucket.BlindWrites.OVERWRITE_SEEN);
+        ManualCluster one = new ManualCluster(
+                RingState.of(SlotAllocator.initial(CoreNode.members(1), 1, 3), List.of(), Feature.LATEST_LEVEL));
         NodeId only = new NodeId(1);
         ClientCalls.wrote(one, only, ManualCluster.put("k", "v", Bytes.EMPTY));
         if (wholeBlock) {
