@@ -216,7 +216,6 @@ final class SharedStorage {
         if (damaged) {
             // First, because nothing shows the loss once the segments are gone.
             new RecoverFile(config.directory()).declareOldCopy();
-            mark.delete();
             CommitLog.deleteSegments(files);
             LOG.error(
                     "the commit log is damaged, and the node has given up the writes after LSN {}. It fetches them from the other replicas. Writes that"

@@ -37,7 +37,8 @@ public final class SyncedMark {
     /**
      * 0 if nothing is known.
      *
-     * @param lastRun that the storage has recorded. A later mark is left over from data that an older copy has replaced
+     * @param lastRun that the storage has recorded. The mark of another run says nothing about this log: an older copy may have replaced the data since,
+     *     and an earlier release leaves the mark as it is
      */
     public long read(long lastRun) {
         ByteBuffer mark;
@@ -46,11 +47,15 @@ public final class SyncedMark {
         } catch (IOException unknown) {
             return 0;
         }
+        if (mark.limit() == 0) {
+            // A full disk or a crash has come between the creation and the first write.
+            return 0;
+        }
         if (mark.limit() != BYTES || mark.getInt(CHECKSUM_AT) != checksum(mark)) {
             LOG.warn("{} is damaged, and is ignored. It holds no data. Next: check the disk", file);
             return 0;
         }
-        return mark.getLong(0) <= lastRun ? mark.getLong(Long.BYTES) : 0;
+        return mark.getLong(0) == lastRun ? mark.getLong(Long.BYTES) : 0;
     }
 
     /** Call about once a second. The file is synced only when the log rests, since later frames are the proof while it does not. */
@@ -66,6 +71,7 @@ public final class SyncedMark {
             if (moved) {
                 ByteBuffer mark = ByteBuffer.allocate(BYTES).putLong(run).putLong(syncedLsn);
                 channel.write(mark.putInt(checksum(mark)).flip(), 0);
+                channel.truncate(BYTES);
                 writtenLsn = syncedLsn;
             } else {
                 channel.force(false);
@@ -73,13 +79,6 @@ public final class SyncedMark {
             forced = !moved;
         } catch (IOException full) {
             LOG.debug("{} stays behind the log: {}", file, full.toString());
-        }
-    }
-
-    /** Call before the log gives out LSNs again that the mark covers. */
-    public void delete() throws IOException {
-        if (Files.deleteIfExists(file)) {
-            DiskLogFiles.syncDirectory(file.resolveSibling("."));
         }
     }
 
