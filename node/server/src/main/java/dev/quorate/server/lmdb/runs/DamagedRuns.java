@@ -104,7 +104,8 @@ public final class DamagedRuns implements MergeAdvisor {
         HashSpans gaps = gapsOf(run);
         if (gaps.isEmpty()) {
             LOG.warn(
-                    "{} is damaged, but all its records can be read. The node rewrites the file. Next: check the disk",
+                    "{} is damaged, but still shows which records it holds. The node rewrites the file, and repairs or reports each record that it cannot"
+                            + " read. Next: check the disk",
                     run.file());
             rewrite(run);
             // Without room, it is read as it is, until a merge takes it.
