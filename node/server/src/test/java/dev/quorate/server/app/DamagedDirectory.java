@@ -3,17 +3,21 @@ package dev.quorate.server.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.AcceptLossRequest;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.InitClusterRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
@@ -21,6 +25,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.server.FileDamage;
+import dev.quorate.server.config.Address;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.SyncedMark;
 import dev.quorate.server.system.DamageAdvice;
@@ -33,6 +38,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +54,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -58,11 +68,13 @@ final class DamagedDirectory implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int KEYS = 60;
     private static final int LARGE_KEYS = 4;
+    private static final int READS_AT_ONCE = 32;
     private static final String ABSENT = "";
+    private static final String TOKEN = "a-token-of-this-test";
     /** All that these nodes use of a file lies before this. */
     private static final int USED_BYTES = 8 << 20;
 
-    /** {@code JoinedFileTest} damages the files that only a node with seeds has. */
+    /** The node starts from a founding file, and from {@link #JOINED} on with seeds, since only then it has these files. */
     enum FileKind {
         WITHOUT_DATA,
         DICTIONARY,
@@ -70,7 +82,9 @@ final class DamagedDirectory implements AutoCloseable {
         VALUE_FILE,
         LOG,
         DATA_FILE,
-        IDENTITY
+        IDENTITY,
+        JOINED,
+        JOINING
     }
 
     private final LocalNodes nodes;
@@ -82,9 +96,14 @@ final class DamagedDirectory implements AutoCloseable {
     private final Map<String, String> model = new TreeMap<>();
     // The keys whose loss the node has reported since the damage, with what they may have instead.
     private final Map<String, Set<String>> reported = new TreeMap<>();
-    private Map<String, String> beforeRound = Map.of();
+    // The values that keys have had since the last orderly stop, to which a damaged log may take them back.
+    private final Map<String, Set<String>> sinceStop = new TreeMap<>();
     private ManagedChannel clients;
     private ManagedChannel admin;
+    private String name;
+    private Address peerAddress;
+    private Address adminAddress;
+    private boolean withSeeds;
     private int round;
 
     DamagedDirectory(Path folder, int count, long seed) throws Exception {
@@ -98,7 +117,8 @@ final class DamagedDirectory implements AutoCloseable {
         this.nodes = LocalNodes.withoutStarting(
                 folder,
                 count,
-                "buckets:\n  - {name: default, id: 1, compression: {dictionary: '" + dictionary + "'}}\n");
+                "joinToken: " + TOKEN + "\nbuckets:\n  - {name: default, id: 1, compression: {dictionary: '"
+                        + dictionary + "'}}\n");
         for (int number = 1; number <= count; number++) {
             start(number);
         }
@@ -121,42 +141,84 @@ final class DamagedDirectory implements AutoCloseable {
     }
 
     private void start(int number) throws Exception {
-        NodeProcess node =
-                nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+        NodeProcess node = withSeeds
+                ? startWithSeeds()
+                : nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+        name = node.node().toString();
+        peerAddress = node.peerAddress();
+        adminAddress = node.adminAddress();
         // New channels, since the former ones wait before they connect again.
         clients = nodes.channel(node.clientAddress());
-        admin = nodes.channel(node.adminAddress());
+        admin = nodes.channel(adminAddress);
+    }
+
+    /** An empty node takes its former place in the cluster, or founds a new one if it is the only node. */
+    private NodeProcess startWithSeeds() throws Exception {
+        String yaml = nodes.joiningYaml(count, TOKEN).replace("seeds: []", "seeds: ['" + peerAddress + "']");
+        if (count > 1 || Files.exists(data)) {
+            return nodes.startWith(count, yaml);
+        }
+        FutureTask<NodeProcess> waiting = new FutureTask<>(() -> nodes.startWith(count, yaml));
+        new Thread(waiting).start();
+        InitClusterRequest init = InitClusterRequest.newBuilder()
+                .setNodes(1)
+                .setReplicas(1)
+                .setSlots(64)
+                .build();
+        soon().ignoreException(StatusRuntimeException.class).until(() -> {
+            ManagedChannel channel = nodes.channel(adminAddress);
+            try {
+                return waiting.isDone()
+                        || FoundingServiceGrpc.newBlockingStub(channel).initCluster(init) != null;
+            } finally {
+                channel.shutdownNow();
+            }
+        });
+        return waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Writes, damages the node while it is down, brings it back, and checks every key. */
     void survive(FileKind kind, FileDamage way) throws Exception {
+        if (kind == FileKind.JOINED && !withSeeds) {
+            stop();
+            withSeeds = true;
+            startEmpty();
+            settle();
+        }
         String marker = writeRound();
         if (kind == FileKind.LOG) {
             crash();
         } else {
             stop();
+            sinceStop.clear();
         }
         String what = kind + " " + way + ": " + damage(kind, way, marker);
         try {
             String advice = startAsAdvised(kind);
-            checkKeys();
-            assertThat(count == 1 || reported.isEmpty())
-                    .as("nothing is lost with three replicas")
-                    .isTrue();
-            assertThat(kind == FileKind.WITHOUT_DATA && !advice.isEmpty())
-                    .as(advice)
-                    .isFalse();
-            assertThat(nodes.fatal).isEmpty();
-            write(List.copyOf(reported.keySet()));
-            reported.clear();
+            if (kind == FileKind.WITHOUT_DATA || kind == FileKind.JOINING) {
+                assertThat(advice).isEmpty();
+            }
+            settle();
         } catch (Exception | AssertionError failure) {
             throw new AssertionError(what + ": " + failure, failure);
         }
     }
 
+    /** Checks every key, and writes again those that were reported as lost. */
+    private void settle() {
+        checkKeys();
+        assertThat(count == 1 || reported.isEmpty())
+                .as("nothing is lost with three replicas")
+                .isTrue();
+        assertThat(name).isEqualTo("n" + count);
+        assertThat(nodes.fatal).isEmpty();
+        write(List.copyOf(reported.keySet()));
+        reported.clear();
+    }
+
     /** Returns a key that only this round has. */
     private String writeRound() {
-        beforeRound = new TreeMap<>(model);
+        model.forEach((key, value) -> add(sinceStop, key, value));
         List<String> keys = new ArrayList<>();
         for (int number = 0; number < KEYS; number++) {
             if (round == 0 || number < LARGE_KEYS || random.nextInt(3) == 0) {
@@ -172,6 +234,7 @@ final class DamagedDirectory implements AutoCloseable {
         }
         write(keys);
         String marker = "round-" + ++round + ".";
+        add(sinceStop, marker, ABSENT);
         model.put(marker, "last");
         write(List.of(marker));
         return marker;
@@ -214,7 +277,7 @@ final class DamagedDirectory implements AutoCloseable {
     /** Leaves the directory as a kill would, a moment after the last write. */
     private void crash() throws Exception {
         long synced = status().getSyncedLsn();
-        soon().until(() -> new SyncedMark(data.resolve("lmdb")).read(Long.MAX_VALUE) >= synced);
+        soon().until(() -> markedLsn() >= synced);
         Path image = folder.resolve("image");
         soon().ignoreExceptionsInstanceOf(IOException.class)
                 .ignoreException(UncheckedIOException.class)
@@ -235,6 +298,14 @@ final class DamagedDirectory implements AutoCloseable {
         stop();
         delete(data);
         Files.move(image, data);
+    }
+
+    /** {@link SyncedMark} shows the layout. */
+    private long markedLsn() throws IOException {
+        Path file = data.resolve("lmdb/synced");
+        return file.toFile().length() < 2 * Long.BYTES
+                ? 0
+                : ByteBuffer.wrap(Files.readAllBytes(file)).getLong(Long.BYTES);
     }
 
     /** The meta pages of LMDB, which change with each transaction. */
@@ -273,6 +344,8 @@ final class DamagedDirectory implements AutoCloseable {
             case LOG -> List.of(newestWith("log", marker));
             case DATA_FILE -> List.of(data.resolve("lmdb/data.mdb"));
             case IDENTITY -> List.of(data.resolve("identity"));
+            case JOINED -> List.of(data.resolve("joined"));
+            case JOINING -> List.of(data.resolve("joining"));
         };
         List<String> places = new ArrayList<>();
         for (Path file : files) {
@@ -317,76 +390,99 @@ final class DamagedDirectory implements AutoCloseable {
         }
         if (message.contains("that copy is damaged: delete it")) {
             Files.delete(data.resolve("bucket-1.zdict"));
+            start(count);
         } else if (message.contains(DamageAdvice.SALVAGE)) {
             new SalvageFile(data).create();
             if (count == 1 && kind == FileKind.LOG) {
                 assertThat(message).contains("Acknowledged writes");
-                model.keySet().forEach(key -> report(key, beforeRound.getOrDefault(key, ABSENT)));
+                sinceStop.forEach((key, values) -> values.forEach(value -> add(reported, key, value)));
             }
+            start(count);
+            assertThat(data.resolve(SalvageFile.NAME)).doesNotExist();
         } else {
             assertThat(message).contains(DamageAdvice.START_EMPTY);
-            assertThat(kind).as(message).isIn(FileKind.DATA_FILE, FileKind.IDENTITY);
-            delete(data);
-            if (count == 1) {
-                model.keySet().forEach(key -> report(key, ABSENT));
-            }
+            assertThat(kind).as(message).isIn(FileKind.DATA_FILE, FileKind.IDENTITY, FileKind.JOINED);
+            startEmpty();
         }
-        start(count);
-        awaitRuns();
-        assertThat(data.resolve(SalvageFile.NAME)).doesNotExist();
         return message;
     }
 
-    private void report(String key, String instead) {
-        reported.computeIfAbsent(key, first -> new TreeSet<>()).add(instead);
+    private void startEmpty() throws Exception {
+        delete(data);
+        if (count == 1) {
+            model.keySet().forEach(this::reportAsAbsent);
+        }
+        start(count);
+        awaitRuns();
     }
 
+    private void reportAsAbsent(String key) {
+        add(reported, key, ABSENT);
+        add(sinceStop, key, ABSENT);
+    }
+
+    private static void add(Map<String, Set<String>> values, String key, String value) {
+        values.computeIfAbsent(key, first -> new TreeSet<>()).add(value);
+    }
+
+    /** A node that hangs, or keeps failing without advice, fails this after {@link #PATIENCE}. */
     private void checkKeys() {
-        soon().until(() -> {
-            List<String> failing = new ArrayList<>();
-            for (String key : model.keySet()) {
-                // The first read is answered by this node alone, if it answers at all. The second needs its answer.
-                if (!isRight(key, 1) || (count > 1 && !isRight(key, count))) {
-                    failing.add(key);
-                }
+        soon().untilAsserted(() -> {
+            // The first read is answered by this node alone, if it answers at all. The second needs its answer.
+            Map<String, Status.Code> failing = readAll(1);
+            if (count > 1) {
+                failing.putAll(readAll(count));
+            } else if (Set.copyOf(failing.values()).equals(Set.of(Status.Code.DATA_LOSS))) {
+                acceptLossIfAdvised(failing.keySet());
             }
-            if (!failing.isEmpty() && count == 1) {
-                acceptLossIfAdvised(failing);
-            }
-            return failing.isEmpty() && status().getState().equals("READY");
+            assertThat(failing).isEmpty();
+            assertThat(status().getState()).isEqualTo("READY");
         });
     }
 
-    /** False if the read has failed. A wrong answer fails the test at once, and so does a read that waits for its deadline. */
-    private boolean isRight(String key, int r) {
-        GetRequest get = GetRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setOptions(ReadOptions.newBuilder().setR(r))
-                .build();
-        List<String> values;
-        try {
-            values = kv().get(get).getSiblingsList().stream()
-                    .map(sibling -> sibling.getValue().toStringUtf8())
-                    .distinct()
-                    .toList();
-        } catch (StatusRuntimeException failed) {
-            if (count == 1) {
-                assertThat(failed.getStatus().getCode())
-                        .as("%s: %s", key, failed)
-                        .isEqualTo(Status.Code.DATA_LOSS);
+    /** Returns the reads that have failed. A wrong answer ends the test at once. */
+    private Map<String, Status.Code> readAll(int r) throws InterruptedException {
+        Map<String, Status.Code> failing = new TreeMap<>();
+        for (List<String> keys : Iterables.partition(model.keySet(), READS_AT_ONCE)) {
+            Map<String, Future<GetResponse>> reads = new TreeMap<>();
+            keys.forEach(key -> reads.put(key, get(key, r)));
+            for (String key : keys) {
+                try {
+                    requireRight(key, r, reads.get(key).get());
+                } catch (ExecutionException failed) {
+                    failing.put(key, Status.fromThrowable(failed).getCode());
+                }
             }
-            return false;
         }
-        Set<String> allowed = new TreeSet<>(reported.getOrDefault(key, Set.of()));
-        allowed.add(model.get(key));
-        assertThat(String.join(",", values)).as("%s at r=%d", key, r).isIn(allowed);
-        return true;
+        return failing;
     }
 
-    private void acceptLossIfAdvised(List<String> failing) {
+    private Future<GetResponse> get(String key, int r) {
+        return KvServiceGrpc.newFutureStub(clients)
+                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .get(GetRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setOptions(ReadOptions.newBuilder().setR(r))
+                        .build());
+    }
+
+    /** Throws no {@link AssertionError}, after which the reads would be repeated. */
+    private void requireRight(String key, int r, GetResponse answer) {
+        String value = answer.getSiblingsList().stream()
+                .map(sibling -> sibling.getValue().toStringUtf8())
+                .distinct()
+                .collect(Collectors.joining(","));
+        if (!value.equals(model.get(key))
+                && !reported.getOrDefault(key, Set.of()).contains(value)) {
+            throw new IllegalStateException(
+                    "%s reads as '%s' at r=%d, and should be '%s'".formatted(key, value, r, model.get(key)));
+        }
+    }
+
+    private void acceptLossIfAdvised(Set<String> failing) {
         RepairServiceGrpc.RepairServiceBlockingStub repair = RepairServiceGrpc.newBlockingStub(admin);
         if (status().hasLoss()) {
-            failing.forEach(key -> report(key, ABSENT));
+            failing.forEach(this::reportAsAbsent);
             repair.acceptLoss(AcceptLossRequest.getDefaultInstance());
         }
     }
