@@ -84,7 +84,7 @@ public final class SyncedMark {
 
     private static int checksum(ByteBuffer mark) {
         CRC32C crc = new CRC32C();
-        crc.update(mark.array(), 0, CHECKSUM_AT);
+        crc.update(mark.slice(0, CHECKSUM_AT));
         return (int) crc.getValue();
     }
 }
