@@ -3,7 +3,9 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
@@ -84,13 +86,16 @@ class LostTablesTest {
     void aDamagedBlockDoesNotHoldUpTheRebuildAndItsRecordsComeBack() {
         FeedWorld world = new FeedWorld(null);
         world.put(FeedWorld.KEY, "1");
+        KeyHash damaged = KeyHash.fromBytes(
+                world.a.storage.content(Table.DATA).keySet().iterator().next());
+        world.put("sound", "2");
         Map<Bytes, Bytes> before = new TreeMap<>(world.a.storage.content(Table.MERKLE));
-        world.a.storage.damageBlock();
+        world.a.storage.damageBlock(new HashRange(damaged, damaged));
         restartWithout(world.a, Table.MERKLE, true);
         world.pass(5);
         assertThat(world.a.hasStarted()).isTrue();
-        assertThat(world.a.storage.content(Table.DATA)).hasSize(1);
-        assertThat(world.a.storage.content(Table.MERKLE)).containsAllEntriesOf(before);
+        assertThat(world.a.storage.content(Table.DATA)).hasSize(2);
+        assertThat(world.a.storage.content(Table.MERKLE)).isEqualTo(before);
     }
 
     private static FeedWorld afterAllLogsAreLost(boolean told) {

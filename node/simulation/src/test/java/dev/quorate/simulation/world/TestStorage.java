@@ -145,7 +145,12 @@ public final class TestStorage implements Storage {
 
     /** All synced records are in one damaged block, which no read has met yet. */
     public void damageBlock() {
-        storage.damageBlock(new HashRange(KeyHash.LOWEST, KeyHash.HIGHEST), key -> false);
+        damageBlock(new HashRange(KeyHash.LOWEST, KeyHash.HIGHEST));
+    }
+
+    /** The same for a block with only this span. */
+    public void damageBlock(HashRange span) {
+        storage.damageBlock(span, key -> false);
     }
 
     /** The same, and a merge meets the block at once. */
