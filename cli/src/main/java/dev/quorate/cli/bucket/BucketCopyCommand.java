@@ -274,6 +274,7 @@ final class BucketCopyCommand extends KvctlCommand {
             RotatingConnection target,
             ScanPosition position)
             throws InterruptedException {
+        request.setPageSize(bulk.pageKeys());
         long reportedAtNanos = System.nanoTime();
         while (!position.isComplete()) {
             ScanResponse page =

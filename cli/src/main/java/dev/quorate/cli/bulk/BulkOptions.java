@@ -28,6 +28,11 @@ public final class BulkOptions {
         return Pace.retrying(retries);
     }
 
+    /** For a scan whose pages are written at once: the keys of one second, or 0 for the nodes' default. */
+    public int pageKeys() {
+        return rate > Integer.MAX_VALUE ? 0 : (int) rate;
+    }
+
     /** Waits until the rate allows one more key. For one thread. */
     public void awaitTurn() throws InterruptedException {
         if (rate != Long.MAX_VALUE) {
