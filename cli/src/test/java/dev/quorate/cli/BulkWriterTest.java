@@ -1,13 +1,18 @@
 package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
 import dev.quorate.proto.admin.v1.UpdateBucketRequest;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import io.grpc.Status;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What imports, copies and restores have in common, and the options in which they differ. Each writes the key k of "from" into "to". */
@@ -140,26 +146,56 @@ class BulkWriterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {COPY, RESTORE})
+    @ValueSource(strings = {IMPORT, COPY, RESTORE})
     void aValueThatHasExpiredOnlyByTheClockOfKvctlIsStored(String command) {
         node.secondsAhead = -86_400;
         node.store("from", "living", "v", Instant.now().minusSeconds(3600));
         save();
 
-        assertThat(kvctl(command).out()).startsWith("2 keys");
+        assertThat(kvctl(command).out()).matches("2 (keys|rows) [^,]*");
         assertThat(node.values("to", "living")).containsExactly("v");
     }
 
     @Test
-    void anImportRefusesExpiriesWhileItsClockIsWrong() {
-        save();
+    void anImportCountsATimeToLiveFromTheClustersTime() throws IOException {
         node.secondsAhead = 86_400;
+        Files.writeString(folder.resolve("rows.jsonl"), "{\"key\":\"k\",\"value\":\"v\",\"ttl\":3600}\n");
 
-        Run refused = kvctl(IMPORT);
+        assertThat(kvctl(IMPORT).exitCode()).isZero();
 
-        assertThat(refused.exitCode()).isEqualTo(6);
-        assertThat(refused.err()).contains("line 1", "behind the cluster's time", "set the clock");
-        assertThat(node.received(PutRequest.class)).isEmpty();
+        assertThat(node.siblings("to", KEY).get(0).getExpireTime().getSeconds())
+                .isCloseTo(expiry.getEpochSecond() + 86_400, within(600L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 2100-01-01T00:00:00.250Z", "7, 2100-01-01T00:00:01Z"})
+    void anImportSendsMillisecondsFromLevelEightAndRoundsThemUpBelow(int level, Instant sent) throws IOException {
+        node.level = level;
+        node.secondsAhead = Instant.parse("2099-12-31T00:00:00Z").getEpochSecond() - expiry.getEpochSecond();
+        Files.writeString(
+                folder.resolve("rows.jsonl"),
+                "{\"key\":\"k\",\"value\":\"v\",\"expires\":\"2100-01-01T00:00:00.2491Z\"}\n");
+
+        assertThat(kvctl(IMPORT).exitCode()).isZero();
+
+        assertThat(node.siblings("to", KEY).get(0).getExpireTime())
+                .isEqualTo(Timestamps.fromMillis(sent.toEpochMilli()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {IMPORT, COPY, RESTORE + " --resume"})
+    void aMissingRightExitsWithTheCodeForDenied(String command) {
+        save();
+        node.refusals.put("k", FakeNode.refusal(Status.Code.PERMISSION_DENIED, "RIGHT_MISSING", "may not write"));
+
+        assertThat(kvctl(command).exitCode()).isEqualTo(7);
+    }
+
+    @Test
+    void aCopyWithARateWritesNoMoreThanTheKeysOfASecondAtOnce() {
+        assertThat(kvctl(COPY + " --rate 200").exitCode()).isZero();
+
+        assertThat(node.received(ScanRequest.class)).isNotEmpty().allMatch(scan -> scan.getPageSize() == 200);
     }
 
     private void save() {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.DeleteRequest;
@@ -51,10 +52,12 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                             .setOptions(bucket.writeOptions()))
                     .build());
         }
+        Map<ByteString, Sibling> values = new LinkedHashMap<>(wanted);
+        values.replaceAll((bytes, value) -> rounded(value));
         if (bucket.type() == TypeName.set) {
-            return setUpdates(key, wanted, held, now);
+            return setUpdates(key, values, held, now);
         }
-        return wanted.values().stream()
+        return values.values().stream()
                 .map(value ->
                         Write.newBuilder().setPut(put(key, value, held, now)).build())
                 .toList();
@@ -67,9 +70,18 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
 
     /** A put that needs no read, because the owners refuse it if the key has a value. */
     Write creation(ByteString key, Sibling value, Instant now) {
-        PutRequest.Builder put = put(key, value, GetResponse.getDefaultInstance(), now);
+        PutRequest.Builder put = put(key, rounded(value), GetResponse.getDefaultInstance(), now);
         put.getOptionsBuilder().clearAttempt().setIfAbsent(true);
         return Write.newBuilder().setPut(put).build();
+    }
+
+    /** Below level 8 no bucket keeps milliseconds, and nodes of release 1.0.0 would cut them off where others round up. */
+    private Sibling rounded(Sibling value) {
+        return namesTimes || !value.hasExpireTime()
+                ? value
+                : value.toBuilder()
+                        .setExpireTime(Timestamp.newBuilder().setSeconds(Lifetimes.endSeconds(value)))
+                        .build();
     }
 
     private PutRequest.Builder put(ByteString key, Sibling value, GetResponse held, Instant now) {

@@ -20,6 +20,7 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -170,7 +171,7 @@ public final class ImportCommand extends KvctlCommand {
                 new RowWriters(parallel, () -> new RotatingConnection(endpoints, timeout, pace), writer, tally)) {
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
                 try {
-                    source.read(new Sink(checks, writers));
+                    source.read(new Sink(checks, writers, cluster.clock()));
                 } finally {
                     // Also if the input breaks off: then exactly the rows before that line are stored.
                     writers.finish();
@@ -183,10 +184,17 @@ public final class ImportCommand extends KvctlCommand {
     private final class Sink implements RowSink {
         private final RowChecks checks;
         private final RowWriters writers;
+        private final Clock clock;
 
-        Sink(RowChecks checks, RowWriters writers) {
+        Sink(RowChecks checks, RowWriters writers, Clock clock) {
             this.checks = checks;
             this.writers = writers;
+            this.clock = clock;
+        }
+
+        @Override
+        public Clock clock() {
+            return clock;
         }
 
         @Override

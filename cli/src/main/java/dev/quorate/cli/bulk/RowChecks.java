@@ -4,7 +4,6 @@ import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.GlobalOptions;
-import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.math.BigInteger;
@@ -22,7 +21,6 @@ final class RowChecks {
     private static final int LARGEST_RECORD_BYTES = 1 << 20;
     private static final int MOST_VALUES = 1000;
     private static final Duration LONGEST_LIFE = Duration.ofDays(3650).plusSeconds(1);
-    private static final Duration LARGEST_CLOCK_ERROR = Duration.ofSeconds(5);
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
     private static final Pattern BUCKET_NAME = Pattern.compile("[\\w.-]{0,64}");
 
@@ -51,7 +49,6 @@ final class RowChecks {
             tally.failed(row, "the name of a bucket is 1 to 64 of A-Z a-z 0-9 . _ -");
             return null;
         }
-        requireRightClock(row);
         BulkTarget target = targetOf(row);
         BulkBucket bucket = target.bucket();
         String refusal = refusal(row, bucket);
@@ -76,20 +73,6 @@ final class RowChecks {
                     "each row replaces a whole set; several items of one key belong into the 'siblings' of one row");
         }
         return target;
-    }
-
-    /** The sources have turned each time to live into a time by this machine's clock, and a row does not say which of the two it had. */
-    private void requireRightClock(Row row) {
-        Duration error = cluster.clockError();
-        if (error.abs().compareTo(LARGEST_CLOCK_ERROR) > 0
-                && row.values().stream().anyMatch(Sibling::hasExpireTime)) {
-            throw CommandFailure.precondition(
-                    row.origin() + ": the row expires, and the clock of this machine is "
-                            + Quantities.duration(error.abs().toMillis())
-                            + (error.isNegative() ? " behind" : " ahead of")
-                            + " the cluster's time; nothing was stored from this row on",
-                    "set the clock of this machine, and run the command again");
-        }
     }
 
     private BulkTarget targetOf(Row row) {

@@ -4,6 +4,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Limits;
 import dev.quorate.proto.kv.v1.Topology;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,12 @@ public record TimedTopology(Topology topology, Limits limits, Duration clockErro
                 answer.getTopology(), answer.getLimits(), wrong ? Duration.between(told, answered) : Duration.ZERO);
     }
 
+    public Clock clock() {
+        return Clock.offset(Clock.systemUTC(), clockError.negated());
+    }
+
     public Instant now() {
-        return Instant.now().minus(clockError);
+        return clock().instant();
     }
 
     /** Null if there is none of this name, or the user has no right in it. */

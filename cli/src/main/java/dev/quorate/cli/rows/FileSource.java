@@ -37,7 +37,7 @@ public final class FileSource {
             Path path = input.path();
             CountingSink counting = new CountingSink(sink);
             try (InputStream in = path == null ? terminal.in() : Files.newInputStream(path)) {
-                read(input.name(), in, options, Clock.systemUTC(), counting);
+                read(input.name(), in, options, sink.clock(), counting);
                 if (path != null
                         && input.bytes().isPresent()
                         && Files.exists(path)

@@ -188,7 +188,7 @@ public final class RedisSource {
     }
 
     private void pass(List<Fetched> all, RowSink sink) throws InterruptedException {
-        Instant now = Instant.now();
+        Instant now = sink.clock().instant();
         for (Fetched fetched : all) {
             try {
                 byte[] value = fetched.value().get();

@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +32,13 @@ public record Row(Origin origin, String bucket, @Nullable TypeName type, ByteStr
         return new Row(origin, "", null, key, List.of(sibling(value, expiry)));
     }
 
-    /** Rounds the expiry up to a second, as nodes do. */
+    /** Rounds the expiry up to a millisecond, which is the finest that a bucket keeps. */
     static Sibling sibling(ByteString value, @Nullable Instant expiry) {
         Sibling.Builder sibling = Sibling.newBuilder().setValue(value);
         if (expiry != null) {
+            Instant end = expiry.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
             sibling.setExpireTime(
-                    Timestamp.newBuilder().setSeconds(expiry.getEpochSecond() + (expiry.getNano() == 0 ? 0 : 1)));
+                    Timestamp.newBuilder().setSeconds(end.getEpochSecond()).setNanos(end.getNano()));
         }
         return sibling.build();
     }

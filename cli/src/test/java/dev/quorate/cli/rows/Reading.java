@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Lifetimes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -65,7 +66,7 @@ final class Reading implements RowSink {
                         .map(value -> row.key().toStringUtf8() + "="
                                 + value.getValue().toStringUtf8()
                                 + (value.hasExpireTime()
-                                        ? "+" + (value.getExpireTime().getSeconds() - NOW.getEpochSecond())
+                                        ? "+" + (Lifetimes.endSeconds(value) - NOW.getEpochSecond())
                                         : "")))
                 .toList();
     }
