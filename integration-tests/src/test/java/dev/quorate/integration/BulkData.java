@@ -31,18 +31,19 @@ final class BulkData {
     static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Value EXPIRED = new Value(0, 1_600_000_000_000L);
 
     /**
      * One value, or one item of a set. It is a number, so that it fits every type.
      *
-     * @param endSeconds since the epoch; 0 if it does not expire
+     * @param endMillis since the epoch; 0 if it does not expire
      */
-    record Value(int number, long endSeconds) {}
+    record Value(int number, long endMillis) {}
 
     private final Cluster cluster;
     private final QuorateClient client;
     private final Path folder;
-    private final long tomorrowSeconds = Instant.now().getEpochSecond() + 86_400;
+    private final long tomorrowMillis = 1000 * (Instant.now().getEpochSecond() + 86_400);
 
     BulkData(Cluster cluster, QuorateClient client, Path folder) throws IOException {
         this.cluster = cluster;
@@ -54,30 +55,53 @@ final class BulkData {
         return type.equals("siblings") || type.equals("set");
     }
 
-    /** A value that expires so long after this time tomorrow. */
-    Value dated(int number, int seconds) {
-        return new Value(number, tomorrowSeconds + seconds);
+    /** A value that expires after this time tomorrow, by so many of the smallest steps that the type keeps. */
+    Value dated(String type, int number, long steps) {
+        return new Value(number, tomorrowMillis + steps * (type.equals("linearizable") ? 1 : 1000));
     }
 
-    /** Gives these keys exactly these values, and checks that. A key without values is deleted. */
-    void fill(String bucket, Map<String, List<Value>> keys) throws IOException {
-        write("fill.jsonl", keys);
-        succeeds("import @fill.jsonl --bucket " + bucket);
-        Map<String, List<Value>> stored = content(bucket);
-        keys.forEach((key, values) -> assertThat(stored.getOrDefault(key, List.of()))
-                .as("%s in %s", key, bucket)
-                .isEqualTo(values));
+    /** The option that names one bucket of each type. */
+    static String allTypes(String prefix) {
+        return " --bucket " + prefix + String.join("," + prefix, TYPES);
     }
 
-    /** Writes the rows of an import. */
-    void write(String file, Map<String, List<Value>> keys) throws IOException {
+    /** A linearizable target needs versions above those of its source, which a copy of the empty source gives it. */
+    void createTarget(String type, String sourcePrefix, String targetPrefix) {
+        succeeds(
+                type.equals("linearizable")
+                        ? "bucket copy " + sourcePrefix + type + " " + targetPrefix + type
+                        : "bucket create " + targetPrefix + type + " --type " + type);
+    }
+
+    /**
+     * Gives keys exactly these values, and checks that. A key without values is deleted.
+     *
+     * @param byType the keys of each bucket, whose name is the prefix and its type
+     */
+    void fill(String prefix, Map<String, Map<String, List<Value>>> byType) throws IOException {
         List<String> rows = new ArrayList<>();
-        keys.forEach((key, values) -> rows.add((values.isEmpty() ? List.of(new Value(0, 1_600_000_000)) : values)
-                .stream()
-                        .map(value -> "{\"value\":\"" + value.number() + "\""
-                                + (value.endSeconds() == 0 ? "" : ",\"expires\":" + value.endSeconds()) + "}")
-                        .collect(Collectors.joining(",", "{\"key\":\"" + key + "\",\"siblings\":[", "]}"))));
-        Files.write(folder.resolve(file), rows);
+        byType.forEach((type, keys) -> keys.forEach((key, values) -> rows.add(row(prefix + type, key, values))));
+        Files.write(folder.resolve("fill.jsonl"), rows);
+        succeeds("import @fill.jsonl --parallel 1");
+        byType.forEach((type, keys) -> {
+            Map<String, List<Value>> stored = content(prefix + type);
+            keys.forEach((key, values) -> assertThat(stored.getOrDefault(key, List.of()))
+                    .as("%s in %s", key, prefix + type)
+                    .isEqualTo(values));
+        });
+    }
+
+    private static String row(String bucket, String key, List<Value> values) {
+        List<Value> written = values.isEmpty() ? List.of(EXPIRED) : values;
+        return written.stream()
+                .map(BulkData::json)
+                .collect(Collectors.joining(
+                        ",", "{\"bucket\":\"" + bucket + "\",\"key\":\"" + key + "\",\"siblings\":[", "]}"));
+    }
+
+    private static String json(Value value) {
+        String expires = ",\"expires\":\"" + Instant.ofEpochMilli(value.endMillis()) + "\"";
+        return "{\"value\":\"" + value.number() + "\"" + (value.endMillis() == 0 ? "" : expires) + "}";
     }
 
     /** The values of each key in ascending order. One that is stored twice appears twice. */
@@ -98,7 +122,7 @@ final class BulkData {
                                         Integer.parseInt(value.value()),
                                         value.expireTime() == null
                                                 ? 0
-                                                : value.expireTime().getEpochSecond()))
+                                                : value.expireTime().toEpochMilli()))
                                 .sorted(Comparator.comparingInt(Value::number))
                                 .toList()));
         return content;
@@ -119,10 +143,20 @@ final class BulkData {
                                 .filter(value -> value.hasValue())
                                 .map(value -> new Value(
                                         Integer.parseInt(value.getValue().toStringUtf8()),
-                                        value.getExpireTime().getSeconds()))
+                                        1000 * value.getExpireTime().getSeconds()
+                                                + value.getExpireTime().getNanos() / 1_000_000))
                                 .collect(Collectors.toSet())
                                 .equals(Set.copyOf(values)))
                 .count();
+    }
+
+    void createFolder(String name) throws IOException {
+        Files.createDirectory(folder.resolve(name));
+    }
+
+    boolean hasFile(String inFolder, String prefix) {
+        String[] names = folder.resolve(inFolder).toFile().list();
+        return names != null && Stream.of(names).anyMatch(name -> name.startsWith(prefix));
     }
 
     /** A word that begins with {@code @} names a file or folder of the test. */

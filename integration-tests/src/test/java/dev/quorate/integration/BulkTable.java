@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs each command that writes many keys on each earlier state of a key, in one type of bucket, and compares the result with a model. */
+/** Runs each command that writes many keys on each earlier state of a key, in each type of bucket, and compares the result with a model. */
 final class BulkTable {
     private static final String FOREIGN_KEY = "only-in-the-target";
 
@@ -30,71 +30,87 @@ final class BulkTable {
     }
 
     private final BulkData data;
-    private final String type;
-    private final String from;
-    private final String to;
-    private final Map<String, List<Value>> source = new TreeMap<>();
-    private final Map<String, List<Value>> earlier = new TreeMap<>();
+    /** By the type of the bucket. */
+    private final Map<String, Map<String, List<Value>>> sources = new TreeMap<>();
 
-    BulkTable(BulkData data, String type) {
+    private final Map<String, Map<String, List<Value>>> earlier = new TreeMap<>();
+
+    BulkTable(BulkData data) {
         this.data = data;
-        this.type = type;
-        this.from = "table-" + type;
-        this.to = "table-to-" + type;
-        Value permanent = new Value(1, 0);
-        Value dated = data.dated(1, 0);
+        BulkData.TYPES.forEach(this::addStates);
+    }
+
+    private void addStates(String type) {
+        Value dated = data.dated(type, 1, 0);
         Map<String, List<Value>> states = new TreeMap<>(Map.of(
                 "absent", List.of(),
-                "permanent", List.of(permanent),
+                "permanent", List.of(new Value(1, 0)),
                 "dated", List.of(dated),
-                "later", List.of(data.dated(1, 1)),
-                "other", List.of(data.dated(2, 0))));
+                "later", List.of(data.dated(type, 1, 1)),
+                "other", List.of(data.dated(type, 2, 0))));
         if (BulkData.holdsSeveral(type)) {
-            states.put("several", List.of(dated, data.dated(2, 7), new Value(3, 0)));
+            states.put("several", List.of(dated, data.dated(type, 2, 7), new Value(3, 0)));
         }
+        Map<String, List<Value>> source = new TreeMap<>();
+        Map<String, List<Value>> target = new TreeMap<>(Map.of(FOREIGN_KEY, List.of(dated)));
         states.forEach((wanted, values) -> states.forEach((held, present) -> {
             if (!values.isEmpty()) {
                 source.put(wanted + "-over-" + held, values);
-                earlier.put(wanted + "-over-" + held, present);
+                target.put(wanted + "-over-" + held, present);
             }
         }));
-        earlier.put(FOREIGN_KEY, List.of(dated));
+        sources.put(type, source);
+        earlier.put(type, target);
     }
 
     void check() throws IOException {
-        String restored = " --bucket " + from + " --as " + to;
-        data.succeeds("bucket create " + from + " --changes 1d --type " + type);
-        data.succeeds("backup create @" + from + "-empty --bucket " + from);
-        // A linearizable target needs versions above those of the source, which a restore gives it.
-        data.succeeds("backup restore @" + from + "-empty" + restored);
-        data.fill(from, source);
-        data.succeeds("export @" + from + ".jsonl --bucket " + from);
-        data.succeeds("backup create @" + from + "-full --bucket " + from);
-        data.succeeds("backup create @" + from + "-changes --bucket " + from + " --since @" + from + "-empty");
+        for (String type : BulkData.TYPES) {
+            data.succeeds("bucket create from-" + type + " --changes 1d --type " + type);
+            data.createTarget(type, "from-", "to-");
+        }
+        data.succeeds("backup create @empty" + BulkData.allTypes("from-"));
+        data.fill("from-", sources);
+        for (String type : BulkData.TYPES) {
+            data.succeeds("export @" + type + ".jsonl --bucket from-" + type);
+        }
+        data.succeeds("backup create @full" + BulkData.allTypes("from-"));
+        data.succeeds("backup create @changes --since @empty" + BulkData.allTypes("from-"));
 
-        check(Rule.REPLACE, "import @" + from + ".jsonl --bucket " + to);
-        check(Rule.KEEP, "bucket copy " + from + " " + to);
-        check(Rule.REPLACE, "bucket copy " + from + " " + to + " --overwrite");
-        check(Rule.FILL, "bucket copy " + from + " " + to + " --undelete");
-        check(Rule.KEEP, "backup restore @" + from + "-full --resume" + restored);
-        check(Rule.REPLACE, "backup restore @" + from + "-empty @" + from + "-changes --resume" + restored);
-
-        // As after a wrong delete, the keys go back from the restored bucket into the one with the lower versions.
-        data.fill(to, Map.of(FOREIGN_KEY, List.of()));
-        data.succeeds("bucket empty " + from + " --yes");
-        data.succeeds("bucket copy " + to + " " + from + " --undelete");
-        assertThat(data.content(from)).as("%s after an undelete", type).isEqualTo(source);
+        String restored = " --bucket from-TYPE --as to-TYPE --resume --parallel 1";
+        check(Rule.REPLACE, "import @TYPE.jsonl --bucket to-TYPE --parallel 1");
+        check(Rule.KEEP, "bucket copy from-TYPE to-TYPE");
+        check(Rule.FILL, "bucket copy from-TYPE to-TYPE --undelete");
+        check(Rule.KEEP, "backup restore @full" + restored);
+        check(Rule.REPLACE, "backup restore @empty @changes --keep-settings" + restored);
+        check(Rule.REPLACE, "bucket copy from-TYPE to-TYPE --overwrite");
+        checkUndelete();
     }
 
     private void check(Rule rule, String command) throws IOException {
-        data.fill(to, earlier);
-        Map<String, List<Value>> expected = new TreeMap<>(earlier);
-        source.forEach((key, values) -> expected.put(key, rule.result(values, earlier.get(key))));
-        boolean complete = expected.entrySet().containsAll(source.entrySet());
+        data.fill("to-", earlier);
+        for (String type : BulkData.TYPES) {
+            Map<String, List<Value>> expected = new TreeMap<>(earlier.get(type));
+            sources.get(type).forEach((key, values) -> expected.put(key, rule.result(values, expected.get(key))));
+            boolean complete = expected.entrySet().containsAll(sources.get(type).entrySet());
 
-        Ended ended = data.kvctl(command);
+            Ended ended = data.kvctl(command.replace("TYPE", type));
 
-        assertThat(data.content(to)).as("%s", ended).isEqualTo(expected);
-        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(complete ? 0 : 9);
+            assertThat(data.content("to-" + type)).as("%s", ended).isEqualTo(expected);
+            assertThat(ended.exitCode()).as("%s", ended).isEqualTo(complete ? 0 : 9);
+        }
+    }
+
+    /** As after a wrong delete, the keys go back from the copy into the bucket with the lower versions. */
+    private void checkUndelete() throws IOException {
+        Map<String, Map<String, List<Value>>> deletes = new TreeMap<>();
+        sources.forEach((type, source) -> {
+            deletes.put(type, new TreeMap<>(source));
+            deletes.get(type).replaceAll((key, values) -> List.of());
+        });
+        data.fill("from-", deletes);
+        for (String type : BulkData.TYPES) {
+            data.succeeds("bucket copy to-" + type + " from-" + type + " --undelete");
+            assertThat(data.content("from-" + type)).as(type).isEqualTo(data.content("to-" + type));
+        }
     }
 }

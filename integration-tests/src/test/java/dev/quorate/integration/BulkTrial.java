@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.BulkData.Value;
+import dev.quorate.integration.Programs.Ended;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,32 +12,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends buckets of all types through an export and import, a copy, and a chain of backups. A node is killed while these commands run, and they are
- * interrupted. They are repeated while the node is down, and again when it is back.
+ * Sends buckets of all types through an export and import, a copy, and a chain of backups. First the exports and the last increment run, and then the imports,
+ * copies and restores. Each time a node is killed, and the commands are interrupted and repeated while it is down.
  */
 final class BulkTrial {
-    private static final int KEYS = Integer.getInteger("bulk.keys", 30);
+    private static final int KEYS = Integer.getInteger("bulk.keys", 60);
     private static final int W = 2;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** The throttles stretch each first run beyond this. Only a test that stalls as long comes too late to interrupt it. */
+    private static final Duration SHORTEST_RUN = Duration.ofSeconds(20);
+
+    private static final String FEW_KEYS = " --rate " + Math.max(1, KEYS / 60);
+    private static final String FEW_BYTES = " --limit " + Math.max(1, KEYS / 4);
 
     /**
-     * One command, which fills one bucket.
-     *
      * @param throttle the options that keep its first run busy
      * @param repeat the options of later runs
+     * @param begun whether it has written anything
      */
-    private record Job(String type, String target, String command, String throttle, String repeat) {}
+    private record Job(String command, String throttle, String repeat, Callable<Boolean> begun) {}
+
+    /** A job that fills a bucket. */
+    private record Filling(String type, String target, Job job) {}
 
     private final Cluster cluster;
     private final BulkData data;
     private final Random random;
     private final String replay;
+    /** By the type of the bucket. */
     private final Map<String, Map<String, List<Value>>> sources = new TreeMap<>();
-    private final List<Job> jobs = new ArrayList<>();
 
-    /** The seed repeats the data and the choice of the node, but not the timing of real processes. */
+    /** The seed repeats the data and the choice of the nodes, but not the timing of real processes. */
     BulkTrial(Cluster cluster, BulkData data, long seed) {
         this.cluster = cluster;
         this.data = data;
@@ -46,84 +56,45 @@ final class BulkTrial {
                 + seed;
     }
 
-    void check() throws IOException, InterruptedException {
+    void check() throws Exception {
         System.out.println("BulkTrial: " + replay);
         for (String type : BulkData.TYPES) {
-            prepare(type);
+            data.succeeds("bucket create trial-" + type + " --changes 1d --type " + type);
+            data.createTarget(type, "trial-", "copied-");
+            data.succeeds("bucket create imported-" + type + " --type " + type);
         }
-        int number = 1 + random.nextInt(3);
-        ClusterNode victim = cluster.node(number);
-        ClusterNode survivor = cluster.node(number % 3 + 1);
-        try {
-            killAndInterrupt(victim);
-            for (Job job : jobs) {
-                // Counters are written only while all their owners are up.
-                if (!job.type().equals("counter")) {
-                    repeat(job, "", survivor);
-                }
-            }
-        } finally {
-            if (!victim.alive()) {
-                victim.start();
-            }
-            cluster.awaitReady();
-        }
-        for (Job job : jobs) {
-            repeat(job, " --all-owners", survivor);
-            assertThat(data.content(job.target()))
-                    .as("%s; %s", job.command(), replay)
-                    .isEqualTo(sources.get(job.type()));
-        }
+        String chosen = BulkData.allTypes("trial-");
+        changeSources();
+        data.succeeds("backup create @day0" + chosen);
+        changeSources();
+        data.succeeds("backup create @day1 --since @day0" + chosen);
+        changeSources();
+        save("backup create @day2 --since @day1" + chosen);
+        load();
     }
 
-    private void prepare(String type) throws IOException {
-        String from = "trial-" + type;
-        String chosen = " --bucket " + from;
-        data.succeeds("bucket create " + from + " --changes 1d --type " + type);
-        data.succeeds("backup create @" + from + "-0" + chosen);
-        Map<String, List<Value>> source = new TreeMap<>();
-        for (int day = 1; day <= 2; day++) {
-            Map<String, List<Value>> changes = anyChanges(type);
-            data.fill(from, changes);
-            source.putAll(changes);
-            data.succeeds("backup create @" + from + "-" + day + chosen + " --since @" + from + "-" + (day - 1));
+    private void changeSources() throws IOException {
+        Map<String, Map<String, List<Value>>> changes = new TreeMap<>();
+        for (String type : BulkData.TYPES) {
+            changes.put(type, anyChanges(type));
+            Map<String, List<Value>> source = sources.computeIfAbsent(type, unused -> new TreeMap<>());
+            source.putAll(changes.get(type));
+            source.values().removeIf(List::isEmpty);
         }
-        source.values().removeIf(List::isEmpty);
-        sources.put(type, source);
-        data.succeeds("export @" + from + ".jsonl" + chosen);
-
-        String imported = "imported-" + type;
-        String copied = "copied-" + type;
-        String restored = "restored-" + type;
-        String chain = "@" + from + "-0 @" + from + "-1 @" + from + "-2";
-        data.succeeds("bucket create " + imported + " --type " + type);
-        for (String target : List.of(copied, restored)) {
-            // A linearizable target needs versions above those of the source, which a restore gives it.
-            data.succeeds(
-                    type.equals("linearizable")
-                            ? "backup restore @" + from + "-0" + chosen + " --as " + target
-                            : "bucket create " + target + " --type " + type);
-        }
-        jobs.add(new Job(type, imported, "import @" + from + ".jsonl --bucket " + imported, " --rate 10", ""));
-        jobs.add(new Job(type, copied, "bucket copy " + from + " " + copied, " --rate 50", ""));
-        jobs.add(new Job(
-                type,
-                restored,
-                "backup restore " + chain + chosen + " --as " + restored + " --keep-settings --parallel 1",
-                " --limit 1KiB",
-                " --resume"));
+        data.fill("trial-", changes);
     }
 
     /** Two thirds of the keys get new values and expiries, or are deleted. Few numbers occur, so that often only the expiry changes. */
     private Map<String, List<Value>> anyChanges(String type) {
         Map<String, List<Value>> changes = new TreeMap<>();
         for (int key = 0; key < KEYS; key++) {
-            int most = type.equals("set") ? 40 : BulkData.holdsSeveral(type) ? 3 : 1;
+            int most = type.equals("set") ? 10 : BulkData.holdsSeveral(type) ? 3 : 1;
             int count = random.nextInt(5) == 0 ? 0 : 1 + random.nextInt(most);
             int first = random.nextInt(2);
             List<Value> values = new ArrayList<>();
             for (int number = first; number < first + count; number++) {
-                values.add(random.nextInt(3) == 0 ? new Value(number, 0) : data.dated(number, random.nextInt(1000)));
+                values.add(
+                        random.nextInt(3) == 0 ? new Value(number, 0) : data.dated(type, number, random.nextInt(1000)));
             }
             if (random.nextInt(3) > 0) {
                 changes.put("k" + key, values);
@@ -132,34 +103,136 @@ final class BulkTrial {
         return changes;
     }
 
-    private void killAndInterrupt(ClusterNode victim) throws InterruptedException {
+    private void save(String increment) throws Exception {
+        List<Job> jobs = new ArrayList<>();
+        jobs.add(new Job(increment, FEW_BYTES, " --allow-missing-nodes", () -> data.hasFile("day2", "changes-")));
+        for (String type : BulkData.TYPES) {
+            data.createFolder(type);
+            jobs.add(new Job(
+                    "export @" + type + "/rows.jsonl --bucket trial-" + type,
+                    FEW_KEYS,
+                    "",
+                    () -> data.hasFile(type, "")));
+        }
+        ClusterNode victim = cluster.node(1 + random.nextInt(3));
+        try {
+            // An export that came to its end has its file, and refuses another run.
+            for (Job job : interrupt(jobs, victim, List.of())) {
+                data.succeeds(job.command() + job.repeat());
+            }
+        } finally {
+            revive(victim);
+        }
+    }
+
+    private void load() throws Exception {
+        List<Filling> fillings = new ArrayList<>();
+        for (String type : BulkData.TYPES) {
+            String from = "trial-" + type;
+            fillings.add(
+                    filling(type, "imported-", "import --parallel 1 @" + type + "/rows.jsonl --bucket ", FEW_KEYS, ""));
+            fillings.add(filling(type, "copied-", "bucket copy " + from + " ", FEW_KEYS, ""));
+            String restore = "backup restore --parallel 1 @day0 @day1 @day2 --bucket " + from + " --as ";
+            fillings.add(filling(type, "restored-", restore, FEW_BYTES, " --resume"));
+        }
+        int number = 1 + random.nextInt(3);
+        ClusterNode victim = cluster.node(number);
+        ClusterNode survivor = cluster.node(number % 3 + 1);
+        try {
+            interrupt(fillings.stream().map(Filling::job).toList(), victim, fillings.subList(0, 2));
+            for (Filling filling : fillings) {
+                if (filling.type().equals("counter")) {
+                    // Counters are written only while all their owners are up.
+                    Ended refused =
+                            data.kvctl(filling.job().command() + filling.job().repeat() + " --retries 0");
+                    assertThat(refused.exitCode()).as("%s; %s", refused, replay).isIn(5, 8);
+                } else {
+                    repeat(filling, "", survivor);
+                    // The owners had the right values, but one may be there twice until all of them are asked.
+                    assertThat(data.content(filling.target()).keySet())
+                            .as("%s; %s", filling.target(), replay)
+                            .isEqualTo(sources.get(filling.type()).keySet());
+                }
+            }
+        } finally {
+            revive(victim);
+        }
+        for (Filling filling : fillings) {
+            repeat(filling, " --all-owners", survivor);
+            assertThat(data.content(filling.target()))
+                    .as("%s; %s", filling.target(), replay)
+                    .isEqualTo(sources.get(filling.type()));
+        }
+    }
+
+    private Filling filling(String type, String prefix, String command, String throttle, String repeat) {
+        String target = prefix + type;
+        return new Filling(
+                type,
+                target,
+                new Job(
+                        command + target,
+                        throttle,
+                        repeat,
+                        () -> !data.content(target).isEmpty()));
+    }
+
+    /**
+     * Starts the jobs, kills the node when all have begun, and interrupts them.
+     *
+     * @param watched these must store another key without the node first, so that the others run into its loss too
+     * @return the jobs that did not succeed
+     */
+    private List<Job> interrupt(List<Job> jobs, ClusterNode victim, List<Filling> watched) throws Exception {
+        Map<Job, Ended> ends = new ConcurrentHashMap<>();
         List<Thread> runs = jobs.stream()
-                .map(job -> new Thread(() -> data.kvctl(job.command() + job.throttle()), job.target()))
+                .map(job -> new Thread(() -> ends.put(job, data.kvctl(job.command() + job.throttle()))))
                 .toList();
-        // The node dies at the first keys of this job, when the others are at any point of theirs.
-        int awaited = random.nextInt(jobs.size());
+        long startNanos = System.nanoTime();
         runs.forEach(Thread::start);
         try {
-            await().atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(10))
-                    .until(() -> !runs.get(awaited).isAlive()
-                            || !data.content(jobs.get(awaited).target()).isEmpty());
+            for (Job job : jobs) {
+                awaitProgress(() -> ends.containsKey(job) || job.begun().call());
+            }
             victim.kill();
+            for (Filling filling : watched) {
+                int keys = data.content(filling.target()).size();
+                awaitProgress(() -> ends.containsKey(filling.job())
+                        || data.content(filling.target()).size() > keys);
+            }
         } finally {
             // An import completes its queued rows after the first interrupt.
-            await().atMost(PATIENCE).until(() -> {
+            awaitProgress(() -> {
                 runs.forEach(Thread::interrupt);
                 return runs.stream().noneMatch(Thread::isAlive);
             });
         }
+        List<Job> unfinished =
+                jobs.stream().filter(job -> ends.get(job).exitCode() != 0).toList();
+        if (System.nanoTime() - startNanos < SHORTEST_RUN.toNanos()) {
+            assertThat(unfinished).as("%s; %s", ends.values(), replay).isEqualTo(jobs);
+        }
+        return unfinished;
+    }
+
+    private static void awaitProgress(Callable<Boolean> condition) {
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(condition);
+    }
+
+    private void revive(ClusterNode victim) throws Exception {
+        if (!victim.alive()) {
+            victim.start();
+        }
+        cluster.awaitReady();
     }
 
     /** Looks at the owners before any read can repair them. */
-    private void repeat(Job job, String options, ClusterNode asked) {
-        data.succeeds(job.command() + job.repeat() + options);
-        sources.get(job.type())
-                .forEach((key, values) -> assertThat(data.holders(asked, job.target(), key, values))
-                        .as("owners of %s after %s%s; %s", key, job.command(), options, replay)
+    private void repeat(Filling filling, String options, ClusterNode asked) {
+        String command = filling.job().command() + filling.job().repeat() + options;
+        data.succeeds(command);
+        sources.get(filling.type())
+                .forEach((key, values) -> assertThat(data.holders(asked, filling.target(), key, values))
+                        .as("owners of %s after %s; %s", key, command, replay)
                         .isGreaterThanOrEqualTo(W));
     }
 }

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class IncrementalBackupIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("backup.full") ? 1_000_000 : 5_000);
-    private static final int IN_FLIGHT = 1_000;
+    private static final int IN_FLIGHT = Boolean.getBoolean("backup.full") ? 1_000 : 64;
     private static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -130,10 +130,7 @@ final class IncrementalBackupIT {
 
     @Test
     void importsCopiesAndRestoresTreatEachEarlierStateAsTheModelSays() throws IOException {
-        BulkData data = new BulkData(cluster, client, folder.resolve("table"));
-        for (String type : TYPES) {
-            new BulkTable(data, type).check();
-        }
+        new BulkTable(new BulkData(cluster, client, folder.resolve("table"))).check();
     }
 
     @Test
