@@ -21,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class BulkTrial {
     private static final int KEYS = Integer.getInteger("bulk.keys", 60);
+    /** Whether each type is imported, copied and restored. Otherwise the three commands take turns, beginning with the one that the seed chooses. */
+    private static final boolean ALL_PAIRS = Boolean.getBoolean("bulk.full");
+
     private static final int W = 2;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** The throttles stretch each first run beyond this. Only a test that stalls as long comes too late to interrupt it. */
@@ -53,7 +56,7 @@ final class BulkTrial {
         this.random = new Random(seed);
         this.replay = "repeat with ./mvnw verify -pl integration-tests -am -Dtest=none"
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=IncrementalBackupIT -Dseed="
-                + seed;
+                + seed + " -Dbulk.keys=" + KEYS + " -Dbulk.full=" + ALL_PAIRS;
     }
 
     void check() throws Exception {
@@ -127,19 +130,22 @@ final class BulkTrial {
 
     private void load() throws Exception {
         List<Filling> fillings = new ArrayList<>();
+        int turn = random.nextInt(3);
         for (String type : BulkData.TYPES) {
-            String from = "trial-" + type;
-            fillings.add(
-                    filling(type, "imported-", "import --parallel 1 @" + type + "/rows.jsonl --bucket ", FEW_KEYS, ""));
-            fillings.add(filling(type, "copied-", "bucket copy " + from + " ", FEW_KEYS, ""));
-            String restore = "backup restore --parallel 1 @day0 @day1 @day2 --bucket " + from + " --as ";
-            fillings.add(filling(type, "restored-", restore, FEW_BYTES, " --resume"));
+            List<Filling> all = fillingsOf(type);
+            fillings.addAll(ALL_PAIRS ? all : List.of(all.get(turn++ % all.size())));
         }
+        // A restore may pause long between two keys.
+        List<Filling> watched = fillings.stream()
+                .filter(filling -> !filling.type().equals("counter")
+                        && filling.job().throttle().equals(FEW_KEYS))
+                .limit(2)
+                .toList();
         int number = 1 + random.nextInt(3);
         ClusterNode victim = cluster.node(number);
         ClusterNode survivor = cluster.node(number % 3 + 1);
         try {
-            interrupt(fillings.stream().map(Filling::job).toList(), victim, fillings.subList(0, 2));
+            interrupt(fillings.stream().map(Filling::job).toList(), victim, watched);
             for (Filling filling : fillings) {
                 if (filling.type().equals("counter")) {
                     // Counters are written only while all their owners are up.
@@ -163,6 +169,14 @@ final class BulkTrial {
                     .as("%s; %s", filling.target(), replay)
                     .isEqualTo(sources.get(filling.type()));
         }
+    }
+
+    private List<Filling> fillingsOf(String type) {
+        String restore = "backup restore --parallel 1 @day0 @day1 @day2 --bucket trial-" + type + " --as ";
+        return List.of(
+                filling(type, "imported-", "import --parallel 1 @" + type + "/rows.jsonl --bucket ", FEW_KEYS, ""),
+                filling(type, "copied-", "bucket copy trial-" + type + " ", FEW_KEYS, ""),
+                filling(type, "restored-", restore, FEW_BYTES, " --resume"));
     }
 
     private Filling filling(String type, String prefix, String command, String throttle, String repeat) {
