@@ -11,6 +11,7 @@ import dev.quorate.proto.admin.v1.InspectServiceGrpc;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 
 /** Fills buckets for the tests of imports, copies and restores, and reads them back without kvctl. */
 final class BulkData {
@@ -49,6 +51,14 @@ final class BulkData {
         this.cluster = cluster;
         this.client = client;
         this.folder = Files.createDirectories(folder);
+    }
+
+    /** Waits may be nested, and commands on other threads may be interrupted meanwhile. */
+    static ConditionFactory patiently() {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions();
     }
 
     static boolean holdsSeveral(String type) {
@@ -106,8 +116,7 @@ final class BulkData {
 
     /** The values of each key in ascending order. One that is stored twice appears twice. */
     Map<String, List<Value>> content(String bucket) {
-        return await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
+        return patiently()
                 .ignoreExceptionsInstanceOf(QuorateException.class)
                 .until(() -> scan(bucket), content -> true);
     }
@@ -134,9 +143,18 @@ final class BulkData {
                 .setBucket(bucket)
                 .setKey(ByteString.copyFromUtf8(key))
                 .build();
-        InspectKeyResponse seen = asked.askAdmin(channel -> InspectServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
-                .inspectKey(request));
+        long running = cluster.nodes().stream().filter(ClusterNode::alive).count();
+        // On a busy machine, an owner may answer too late.
+        InspectKeyResponse seen = patiently()
+                .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .until(
+                        () -> asked.askAdmin(channel -> InspectServiceGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                                .inspectKey(request)),
+                        answer -> answer.getReplicasList().stream()
+                                        .filter(replica -> replica.getError().isEmpty())
+                                        .count()
+                                >= running);
         return seen.getReplicasList().stream()
                 .filter(replica -> replica.getOwner()
                         && replica.getSiblingsList().stream()

@@ -1,7 +1,6 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.BulkData.Value;
 import dev.quorate.integration.Programs.Ended;
@@ -25,7 +24,6 @@ final class BulkTrial {
     private static final boolean ALL_PAIRS = Boolean.getBoolean("bulk.full");
 
     private static final int W = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** The throttles stretch each first run beyond this. Only a test that stalls as long comes too late to interrupt it. */
     private static final Duration SHORTEST_RUN = Duration.ofSeconds(20);
 
@@ -230,7 +228,7 @@ final class BulkTrial {
     }
 
     private static void awaitProgress(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(condition);
+        BulkData.patiently().until(condition);
     }
 
     private void revive(ClusterNode victim) throws Exception {
