@@ -3,7 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.lifecycle.WaitingRecords;
-import dev.quorate.core.lifecycle.WaitingRecords.Cause;
+import dev.quorate.core.lifecycle.WaitingRecords.Prerequisite;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
@@ -33,7 +33,7 @@ class WaitingRecordsTest {
         assertThat(waitingOn(world.b)).isEmpty();
 
         world.cluster.pass(LIFE.plusSeconds(1));
-        WaitingRecords waiting = only(Cause.COLLECTION, world.b);
+        WaitingRecords waiting = only(Prerequisite.COLLECTION, world.b);
         assertThat(waiting.records()).isOne();
         assertThat(waiting.bytes()).isBetween(750L, 1200L);
         assertThat(waiting.estimated()).isFalse();
@@ -46,10 +46,10 @@ class WaitingRecordsTest {
     @Test
     void aTombstoneThatIsHeldUpBecomesDue() {
         world.delete(world.put(VALUE, null));
-        assertThat(only(Cause.COLLECTION, world.b).longestWait()).isGreaterThan(Duration.ofSeconds(50));
+        assertThat(only(Prerequisite.COLLECTION, world.b).longestWait()).isGreaterThan(Duration.ofSeconds(50));
 
         world.cluster.pass(Duration.ofSeconds(70));
-        assertThat(only(Cause.COLLECTION, world.b).longestWait()).isZero();
+        assertThat(only(Prerequisite.COLLECTION, world.b).longestWait()).isZero();
     }
 
     @Test
@@ -58,7 +58,7 @@ class WaitingRecordsTest {
         world.put(VALUE, LIFE);
         world.cluster.pass(Duration.ofSeconds(10));
 
-        Duration wait = only(Cause.LONGEST_LIFE, world.b).longestWait();
+        Duration wait = only(Prerequisite.LONGEST_LIFE, world.b).longestWait();
         assertThat(wait).isGreaterThan(Duration.ofSeconds(45));
         world.cluster.pass(wait.plusSeconds(2));
         assertThat(waitingOn(world.b)).isEmpty();
@@ -71,7 +71,7 @@ class WaitingRecordsTest {
         world.put(VALUE, LIFE);
         world.cluster.pass(Duration.ofSeconds(10));
 
-        assertThat(only(Cause.CHANGE_FEED, world.b).longestWait())
+        assertThat(only(Prerequisite.CHANGE_FEED, world.b).longestWait())
                 .isBetween(Duration.ofHours(24), Duration.ofHours(25));
     }
 
@@ -82,7 +82,8 @@ class WaitingRecordsTest {
         world.change(edit -> edit.plan(Move.MoveKind.MOVE, slot, 1, world.b, world.d));
         world.cluster.pass(Duration.ofSeconds(5));
 
-        assertThat(only(Cause.PURGE, world.b).longestWait()).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(30));
+        assertThat(only(Prerequisite.PURGE, world.b).longestWait())
+                .isBetween(Duration.ofSeconds(25), Duration.ofSeconds(30));
     }
 
     @Test
@@ -92,7 +93,7 @@ class WaitingRecordsTest {
         // The sweep reads each record before it erases it, and the survey only scans.
         world.cluster.node(world.b).storage.holdReads();
         world.changeBuckets(catalog -> catalog.without(world.key().bucketId()));
-        assertThat(only(Cause.SWEEP, world.b).records()).isOne();
+        assertThat(only(Prerequisite.SWEEP, world.b).records()).isOne();
 
         world.cluster.node(world.b).storage.releaseReads();
         world.cluster.pass(Duration.ofSeconds(3));
@@ -110,7 +111,7 @@ class WaitingRecordsTest {
                         world.cluster, world.a, world.request(key, large, Bytes.EMPTY, LIFE, Mode.STRICT)));
         world.cluster.pass(LIFE.plusSeconds(1));
 
-        WaitingRecords waiting = only(Cause.COLLECTION, world.b);
+        WaitingRecords waiting = only(Prerequisite.COLLECTION, world.b);
         assertThat(waiting.estimated()).isTrue();
         assertThat(waiting.records()).isEqualTo(60);
     }
@@ -130,7 +131,7 @@ class WaitingRecordsTest {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    private WaitingRecords only(Cause cause, NodeId node) {
+    private WaitingRecords only(Prerequisite cause, NodeId node) {
         List<WaitingRecords> waiting = waitingOn(node);
         assertThat(waiting).extracting(WaitingRecords::cause).containsExactly(cause);
         return waiting.get(0);

@@ -12,9 +12,9 @@ import java.util.Map;
  * @param estimated whether the figures come from a sample
  * @param longestWait after which the last of them should be gone, if nothing holds that up; zero if it is due already
  */
-public record WaitingRecords(Cause cause, long records, long bytes, boolean estimated, Duration longestWait) {
+public record WaitingRecords(Prerequisite cause, long records, long bytes, boolean estimated, Duration longestWait) {
     /** What the records wait for. */
-    public enum Cause {
+    public enum Prerequisite {
         /** They have ended, and all members have to confirm that. */
         COLLECTION,
         /** They have ended, and readers of a change feed may have yet to learn that. */
@@ -29,7 +29,7 @@ public record WaitingRecords(Cause cause, long records, long bytes, boolean esti
 
     /** Those of a node, with one entry for each cause. */
     public static List<WaitingRecords> sum(List<List<WaitingRecords>> shards) {
-        Map<Cause, WaitingRecords> sums = new EnumMap<>(Cause.class);
+        Map<Prerequisite, WaitingRecords> sums = new EnumMap<>(Prerequisite.class);
         shards.forEach(shard -> shard.forEach(part -> sums.merge(part.cause, part, WaitingRecords::plus)));
         return List.copyOf(sums.values());
     }

@@ -1,6 +1,6 @@
 package dev.quorate.core.lifecycle;
 
-import dev.quorate.core.lifecycle.WaitingRecords.Cause;
+import dev.quorate.core.lifecycle.WaitingRecords.Prerequisite;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
@@ -37,7 +37,7 @@ public final class WaitingSurvey {
     private final NodeContext node;
     private final Lifetimes lifetimes;
     private final Duration purgeDelay;
-    private final Map<Cause, WaitingRecords> found = new EnumMap<>(Cause.class);
+    private final Map<Prerequisite, WaitingRecords> found = new EnumMap<>(Prerequisite.class);
     private final CompletableFuture<List<WaitingRecords>> result = new CompletableFuture<>();
     private boolean readAll = true;
 
@@ -74,7 +74,7 @@ public final class WaitingSurvey {
     }
 
     private void count(Storage.Page page, long recordsOfPart) {
-        Map<Cause, WaitingRecords> ofPage = new EnumMap<>(Cause.class);
+        Map<Prerequisite, WaitingRecords> ofPage = new EnumMap<>(Prerequisite.class);
         for (Storage.Entry entry : page.entries()) {
             StoredRecord record = local.records().decode(entry);
             if (record != null) {
@@ -101,7 +101,7 @@ public final class WaitingSurvey {
                             .distinct()
                             .limit(MOST_DUE_RECORDS)
                             .toList();
-            Map<Cause, WaitingRecords> certain = new EnumMap<>(Cause.class);
+            Map<Prerequisite, WaitingRecords> certain = new EnumMap<>(Prerequisite.class);
             RecordWalk.over(
                     local,
                     hashes,
@@ -114,13 +114,13 @@ public final class WaitingSurvey {
         });
     }
 
-    private void completeWithAtLeast(Map<Cause, WaitingRecords> certain) {
+    private void completeWithAtLeast(Map<Prerequisite, WaitingRecords> certain) {
         certain.forEach((cause, least) -> found.merge(
                 cause, least, (sampled, counted) -> sampled.bytes() >= counted.bytes() ? sampled : counted));
         result.complete(found.values().stream().map(each -> each.scaled(1)).toList());
     }
 
-    private void add(Map<Cause, WaitingRecords> sums, KeyHash hash, StoredRecord record) {
+    private void add(Map<Prerequisite, WaitingRecords> sums, KeyHash hash, StoredRecord record) {
         WaitingRecords waiting = judge(hash, record);
         if (waiting != null) {
             sums.merge(waiting.cause(), waiting, WaitingRecords::plus);
@@ -132,10 +132,13 @@ public final class WaitingSurvey {
         MovingSlots.Leftover leftover =
                 local.moving().leftovers().get(local.ownership().slot(hash));
         if (leftover != null) {
-            return one(Cause.PURGE, record, purgeDelay.minusNanos(node.clock().nanos() - leftover.sinceNanos()));
+            return one(
+                    Prerequisite.PURGE,
+                    record,
+                    purgeDelay.minusNanos(node.clock().nanos() - leftover.sinceNanos()));
         }
         if (local.keyspace().isDropped(record.key())) {
-            return one(Cause.SWEEP, record, Duration.ZERO);
+            return one(Prerequisite.SWEEP, record, Duration.ZERO);
         }
         if (!lifetimes.hasEnded(record.object())) {
             return null;
@@ -147,13 +150,13 @@ public final class WaitingSurvey {
         boolean forgottenAlone = bucket != null && bucket.longestLifeSeconds() != 0;
         LifecycleConfig config = lifetimes.config();
         Duration removal = forgottenAlone ? config.ripening().plus(config.interval()) : config.longestCollection();
-        Cause cause = lifetimes.isKeptForFeed(record)
-                ? Cause.CHANGE_FEED
-                : forgottenAlone ? Cause.LONGEST_LIFE : Cause.COLLECTION;
+        Prerequisite cause = lifetimes.isKeptForFeed(record)
+                ? Prerequisite.CHANGE_FEED
+                : forgottenAlone ? Prerequisite.LONGEST_LIFE : Prerequisite.COLLECTION;
         return one(cause, record, removal.plusSeconds(dueSeconds - lifetimes.nowSeconds()));
     }
 
-    private static WaitingRecords one(Cause cause, StoredRecord record, Duration wait) {
+    private static WaitingRecords one(Prerequisite cause, StoredRecord record, Duration wait) {
         return new WaitingRecords(cause, 1, record.size(), false, wait.isNegative() ? Duration.ZERO : wait);
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,7 @@ public interface Storage {
      * Each start names them again until {@link #tablesRebuilt} has taken effect. Only the first loop calls these two.
      */
     default Set<Table> lostTables() {
-        return Set.of();
+        return EnumSet.noneOf(Table.class);
     }
 
     /** Call when the entries that replace the lost ones are durable. */

@@ -589,7 +589,8 @@ final class Proposer {
         /** Tells the voters that do not answer from those that cannot vote, since starting helps only the former. */
         private Rejection noMajority() {
             SortedSet<NodeId> voters = votersOf(needed());
-            SortedMap<String, List<NodeId>> byCause = new TreeMap<>(Map.of("silent", new ArrayList<>()));
+            SortedMap<String, List<NodeId>> byCause = new TreeMap<>();
+            byCause.put("silent", new ArrayList<>());
             for (NodeId voter : voters) {
                 if (!answeredLast.contains(voter)) {
                     PeerReply.Refusal refusal = unable.get(voter);

@@ -22,12 +22,14 @@ final class WaitingDataCodec {
                     .setEstimated(records.estimated())
                     .setLongestWait(ProtoValues.duration(records.longestWait().toNanos()))
                     .setHeldUpBy(
-                            records.cause() == WaitingRecords.Cause.COLLECTION ? obstacles(collection, paused) : "");
+                            records.cause() == WaitingRecords.Prerequisite.COLLECTION
+                                    ? obstacles(collection, paused)
+                                    : "");
         }
         return response.build();
     }
 
-    private static WaitCause cause(WaitingRecords.Cause cause) {
+    private static WaitCause cause(WaitingRecords.Prerequisite cause) {
         return switch (cause) {
             case COLLECTION -> WaitCause.WAIT_CAUSE_COLLECTION;
             case CHANGE_FEED -> WaitCause.WAIT_CAUSE_CHANGE_FEED;
