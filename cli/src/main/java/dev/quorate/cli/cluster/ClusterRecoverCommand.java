@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
             "",
             "Reads and writes work without voters; only changes of the cluster need them. If the lost"
                     + " nodes can come back, wait for them. This command loses changes that only they knew, and if"
-                    + " they still run, the cluster splits in two.",
+                    + " they still run with their former disks, the cluster splits in two.",
             "",
             "With -e, name the node that has the latest ring (ringVersion in kvctl cluster status -o"
-                    + " json). Then replace the lost nodes: kvctl cluster replace NODE."
+                    + " json). Then replace the lost nodes that do not run: kvctl cluster replace NODE."
         })
 public final class ClusterRecoverCommand extends KvctlCommand {
     @Parameters(arity = "1..*", paramLabel = "LOST", description = "Node that is lost for good, for example n2.")

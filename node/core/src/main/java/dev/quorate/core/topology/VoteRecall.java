@@ -143,11 +143,14 @@ final class VoteRecall {
         }
     }
 
-    /** A silent voter may come back with its memory, so only those count that have said that they lack it. */
+    /**
+     * Only those count as lost that have said that they lack all memory. A silent voter may come back with it, and an older copy, which has accepted a ring,
+     * votes again once all others answer.
+     */
     private void noteLoss(List<RingState> rings) {
         SortedSet<NodeId> lost = new TreeSet<>(List.of(self));
         recalled.forEach((other, votes) -> {
-            if (votes.forgetful()) {
+            if (votes.forgetful() && votes.ring() == null) {
                 lost.add(other);
             }
         });

@@ -54,6 +54,24 @@ class OutdatedVotesTest {
         assertThat(world.node(2).ring().paused()).isTrue();
     }
 
+    @Test
+    void aNewDiskBesideACopyWaitsForTheThirdVoter() {
+        world.pass(SOON);
+        assertThat(splitsAt(1)).isTrue();
+        world.pass(SOON);
+        world.node(3).kill();
+        world.node(2).topology().distrustVotes();
+        world.node(1).crash();
+        world.node(1).wipe();
+        world.pass(SOON);
+        assertThat(world.node(1).topology().votersLostForGood()).isEmpty();
+        assertThat(world.node(1).topology().awaitsVotes()).isTrue();
+
+        world.node(3).start();
+        world.pass(SOON);
+        assertThat(world.node(1).topology().isForgetful()).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void severalCopiesVoteAgainOnceAllVotersAnswer(int copies) {
