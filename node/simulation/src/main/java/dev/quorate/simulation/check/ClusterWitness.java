@@ -153,6 +153,7 @@ final class ClusterWitness implements ClusterObserver {
 
     @Override
     public void erased(SimProcess process, List<Bytes> hashes) {
+        links.erased(process, hashes);
         hashes.forEach(hash -> {
             metrics.met("records_erased");
             records().erased(process, hash);

@@ -14,9 +14,11 @@ import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimMachine;
 import dev.quorate.simulation.world.SimProcess;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ public final class LinkWitness implements ClusterObserver {
     private final SimCluster cluster;
     private final Findings findings;
     private final Set<Bytes> torn = new TreeSet<>();
+    /** By key hash, the machines that have lost their record to a damaged block. */
+    private final Map<Bytes, Set<Integer>> erasedAt = new TreeMap<>();
+
     private int lostDisks;
 
     public LinkWitness(SimCluster cluster, Findings findings) {
@@ -56,13 +61,19 @@ public final class LinkWitness implements ClusterObserver {
     }
 
     @Override
+    public void erased(SimProcess process, List<Bytes> hashes) {
+        hashes.forEach(
+                hash -> erasedAt.computeIfAbsent(hash, first -> new TreeSet<>()).add(process.machine()));
+    }
+
+    @Override
     public void answeredLink(PeerRequest request, PeerReply reply, RingState ringAtRequest) {
         // In a cluster that collects, the record may be gone by the time of the answer.
         if (request instanceof PeerRequest.Replicate sent
                 && reply instanceof PeerReply.Replicated
                 && !cluster.deployment().collects()) {
             long copies = durableCopies(sent.key(), sent.object());
-            if (copies + lostDisks < writeQuorum(ringAtRequest)) {
+            if (copies + erasedCopies(sent.key()) + lostDisks < writeQuorum(ringAtRequest)) {
                 findings.violated(
                         Violation.NOT_DURABLE,
                         sent.key().toString(),
@@ -79,6 +90,15 @@ public final class LinkWitness implements ClusterObserver {
             return cluster.setup().w();
         }
         return spec.firstReplicas().defaultBucket() / 2 + 1;
+    }
+
+    /** An owner may confirm its copy, and lose it to a damaged block before the last confirmation arrives. */
+    private long erasedCopies(Key key) {
+        Bytes hash = cluster.ring().hash(key).toBytes();
+        return erasedAt.getOrDefault(hash, new TreeSet<>()).stream()
+                .filter(machine ->
+                        !cluster.machine(machine).disk().table(Table.DATA).containsKey(hash))
+                .count();
     }
 
     private long durableCopies(Key key, VersionedObject object) {
