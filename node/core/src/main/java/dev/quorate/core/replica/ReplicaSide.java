@@ -102,7 +102,7 @@ public final class ReplicaSide {
         merge(request, hash, fallbackFor, kindOf(request), answer);
     }
 
-    /** Whether the object is one that every node may forget, and that none stores therefore (collection.md E7). Its sender has been answered then. */
+    /** No node stores an object that every node may forget (collection.md E7). Returns true if this is one, and has then answered its sender. */
     private boolean withholds(PeerRequest.Replicate request, Consumer<PeerReply> answer) {
         if (!local.lifetimes().isWithheld(request.key(), request.object())) {
             return false;
@@ -156,8 +156,8 @@ public final class ReplicaSide {
         VersionedObject incoming = request.object();
         RingState ring = node.ring().state();
         boolean accepted = local.records().update(key, hash, lookup -> {
-            // While the request waited for its turn, its bucket may have been dropped, the cluster's time have jumped,
-            // or the slot have moved.
+            // The request may have waited for its turn. Meanwhile its bucket may have been dropped, the cluster's time
+            // may have jumped, or its slot may have moved.
             if (withholds(request, answer)) {
                 return;
             }
