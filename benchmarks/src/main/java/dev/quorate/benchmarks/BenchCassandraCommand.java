@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
             "  benchmarks/cassandra/compare"
         })
 final class BenchCassandraCommand extends OwnNodesCommand {
+    private static final long KEYS = 100_000;
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
 
@@ -78,7 +79,7 @@ final class BenchCassandraCommand extends OwnNodesCommand {
 
     private ExitCode compare(Contender theirs, Contender sdk, Contender unary)
             throws IOException, InterruptedException {
-        Workload.DataSet data = new Workload.DataSet(SuiteTargets.KEYS, List.of(VALUE_SIZE));
+        Workload.DataSet data = new Workload.DataSet(KEYS, List.of(VALUE_SIZE));
         List<Workload> workload = data.workloads(List.of(Workload.YcsbMix.A), List.of(KeyDistribution.uniform));
         // Cassandra warms up last, since its compilers would slow the others' warm-up.
         StoreTurns turns = new StoreTurns(List.of(sdk, unary, theirs), workload, IN_FLIGHT, this::say);

@@ -233,7 +233,7 @@ final class BenchColdCommand extends OwnNodesCommand {
                 if (phase.cold()) {
                     warmUp(trickling);
                 }
-                Load main = Loads.closed(asking, phase.inFlight(), Mix.READS, chooser(phase.keys()), 1);
+                Load main = Loads.closed(asking, phase.inFlight(), Mix.onlyGets(), chooser(phase.keys()), 1);
                 Load warmRecent = trickle(trickling, chooser(ColdPhase.Keys.RECENT));
                 Load warmStored = trickle(trickling, random -> random.nextLong(warmKeys));
                 warmRecent.start();
@@ -312,14 +312,14 @@ final class BenchColdCommand extends OwnNodesCommand {
 
         private void warmUp(Target target) throws InterruptedException {
             say("warming up for " + DurationConverter.text(warmUp) + " with " + warmKeys + " keys");
-            Load load = Loads.uniform(target, WARM_UP_USERS, Mix.READS, warmKeys);
+            Load load = Loads.uniform(target, WARM_UP_USERS, Mix.onlyGets(), warmKeys);
             load.start();
             TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
             load.stop();
         }
 
         private Load trickle(Target target, KeyDistribution.Chooser keys) {
-            return new OpenLoop(target, Work.random(Mix.READS, keys, 1), warmRate);
+            return new OpenLoop(target, Work.random(Mix.onlyGets(), keys, 1), warmRate);
         }
 
         /** The numbers of stored keys come first, then keys that are written again at each start, then keys that do not exist. */

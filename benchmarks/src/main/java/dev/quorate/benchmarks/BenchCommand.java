@@ -194,7 +194,7 @@ public final class BenchCommand extends KvctlCommand {
         if (wave.isWanted()) {
             return wave();
         }
-        refuse(WaveOptions.DEPENDENT, "needs --wave");
+        refuse(WaveOptions.dependentNames(), "needs --wave");
         if (datacenter != null && transport != TransportKind.pipeline) {
             throw CommandFailure.usage(
                     "--datacenter needs --transport pipeline; unary calls go to the nodes that you name");
@@ -296,7 +296,7 @@ public final class BenchCommand extends KvctlCommand {
             prepare(target);
             KeyDistribution.Chooser keys = distribution.over(keyCount);
             say("warming up for " + DurationConverter.text(load.warmUp()));
-            double maximum = Loads.measured(load.load(target, mix, keys), ServerProcesses.NONE, load.warmUp())
+            double maximum = Loads.measured(load.load(target, mix, keys), ServerProcesses.none(), load.warmUp())
                     .throughput();
             Work work = Work.random(mix, keys, load.seed());
             search = CapacitySearch.from(
@@ -364,7 +364,7 @@ public final class BenchCommand extends KvctlCommand {
             for (Topology.Node node : admin.topology().getNodesList()) {
                 String host = Endpoint.parse(node.getClientAddress()).host();
                 if (!InetAddress.getByName(host).isLoopbackAddress()) {
-                    return ServerProcesses.NONE;
+                    return ServerProcesses.none();
                 }
                 pids.add(admin.callAt(node.getAdminAddress(), Stubs::getNodeStatus)
                         .getPid());
@@ -372,7 +372,7 @@ public final class BenchCommand extends KvctlCommand {
             return new ServerProcesses(pids);
         } catch (CommandFailure | UnknownHostException e) {
             say("the processor time of the nodes is not measured: " + e.getMessage());
-            return ServerProcesses.NONE;
+            return ServerProcesses.none();
         }
     }
 
@@ -409,7 +409,7 @@ public final class BenchCommand extends KvctlCommand {
             try (EchoProcess echo = EchoProcess.start();
                     Target target = new EchoTarget(echo.address(), options().timeout(), load.value())) {
                 Loads.awaitAnswer(target);
-                Load running = load.load(target, Mix.READS, KeyDistribution.uniform.over(1));
+                Load running = load.load(target, Mix.onlyGets(), KeyDistribution.uniform.over(1));
                 measurement = Loads.measured(running, echo.processes(), load.warmUp(), load.duration());
             }
             if (options().json()) {

@@ -166,7 +166,7 @@ final class BenchCompareCommand extends OwnNodesCommand {
         for (String option : List.of("--save", "--svg")) {
             Path given = spec().findOption(option).getValue();
             require(
-                    given == null || WaveOptions.canWrite(path(given)),
+                    given == null || Svg.canWrite(path(given)),
                     "cannot write " + given + "; name another file with " + option);
         }
     }

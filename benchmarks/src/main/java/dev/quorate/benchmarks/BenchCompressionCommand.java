@@ -119,13 +119,13 @@ final class BenchCompressionCommand extends OwnNodesCommand {
         for (CompressionFigures each : all) {
             write(running, each.values(), bucket(each.values(), each.compressed()));
             say("warming up: " + each.name());
-            measure(running, each, Mix.HALF, warmUp);
+            measure(running, each, Mix.half(), warmUp);
         }
         for (int round = 1; round <= rounds; round++) {
             for (CompressionFigures each : all) {
                 say("round " + round + "/" + rounds + ": " + each.name());
-                each.puts().add(measure(running, each, Mix.WRITES, duration));
-                each.gets().add(measure(running, each, Mix.READS, duration));
+                each.puts().add(measure(running, each, Mix.onlyPuts(), duration));
+                each.gets().add(measure(running, each, Mix.onlyGets(), duration));
             }
         }
         return all;

@@ -168,10 +168,10 @@ final class BenchCurvesCommand extends OwnNodesCommand {
                 // At first, the JVM of the client is cold too.
                 Duration young = result.isEmpty() ? warmUp.multipliedBy(2) : warmUp;
                 say("warming up for " + DurationConverter.text(young));
-                running.measure(cluster.load(target, Mix.HALF), young);
+                running.measure(cluster.load(target, Mix.half()), young);
                 for (CurvePoint point : points) {
-                    Measurement reads = running.measure(point.load(target, Mix.READS), duration);
-                    Measurement writes = running.measure(point.load(target, Mix.WRITES), duration);
+                    Measurement reads = running.measure(point.load(target, Mix.onlyGets()), duration);
+                    Measurement writes = running.measure(point.load(target, Mix.onlyPuts()), duration);
                     result.add(point, reads, writes);
                     say(format(
                             "%s: %,.0f GET/s, %,.0f PUT/s%s%s",

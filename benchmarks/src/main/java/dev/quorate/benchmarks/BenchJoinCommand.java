@@ -126,7 +126,7 @@ final class BenchJoinCommand extends OwnNodesCommand {
             ServerProcesses first = cluster.processes();
             JoinTrial trial = new JoinTrial(cluster, admin, heap(), patience);
             if (only == Part.turns) {
-                JoinByTurns result = byTurns(trial, first, Loads.uniform(target, USERS, Mix.HALF, keys));
+                JoinByTurns result = byTurns(trial, first, Loads.uniform(target, USERS, Mix.half(), keys));
                 JsonObject json = json();
                 json.add("byTurns", result.json());
                 return report(json, result.text());
@@ -136,7 +136,7 @@ final class BenchJoinCommand extends OwnNodesCommand {
                 joinAndLeave(trial, first, 1);
             }
             if (only != Part.rest) {
-                underLoad(trial, first, Loads.uniform(target, USERS, Mix.HALF, keys));
+                underLoad(trial, first, Loads.uniform(target, USERS, Mix.half(), keys));
             }
         }
         return report(json(), text());

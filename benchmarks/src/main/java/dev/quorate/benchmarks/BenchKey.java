@@ -2,9 +2,13 @@ package dev.quorate.benchmarks;
 
 /** Keys of 16 bytes: a letter and the number, so that runs with the same settings use the same keys. */
 final class BenchKey {
-    static final int BYTES = 16;
+    private static final int BYTES = 16;
 
     private BenchKey() {}
+
+    static int sizeBytes() {
+        return BYTES;
+    }
 
     static byte[] of(long number) {
         byte[] key = new byte[BYTES];

@@ -106,7 +106,7 @@ final class BenchLimpingCommand extends OwnNodesCommand {
             throws IOException, InterruptedException {
         Map<TypeName, Load> loads = new EnumMap<>(TypeName.class);
         for (TypeName type : TYPES) {
-            Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(KEYS), 1);
+            Work work = Work.random(Mix.half(), KeyDistribution.uniform.over(KEYS), 1);
             loads.put(type, new OpenLoop(filledBucket(cluster, type), work, (double) rate / TYPES.size()));
         }
         loads.values().forEach(Load::start);

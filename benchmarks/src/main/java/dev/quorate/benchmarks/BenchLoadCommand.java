@@ -126,7 +126,7 @@ final class BenchLoadCommand extends OwnNodesCommand {
                         valueSize,
                         options().timeout())) {
             for (StorageNode node : List.of(ours, theirs)) {
-                warmUp(node, Mix.WRITES);
+                warmUp(node, Mix.onlyPuts());
             }
             List<Measurement> ourTenths = new ArrayList<>();
             List<Measurement> theirTenths = new ArrayList<>();
@@ -210,7 +210,7 @@ final class BenchLoadCommand extends OwnNodesCommand {
     }
 
     private void getCold(StorageNode node) throws InterruptedException {
-        warmUp(node, Mix.READS);
+        warmUp(node, Mix.onlyGets());
         ServerProcesses process = node.cluster().processes();
         for (int inFlight : COLD_IN_FLIGHT) {
             PageCache.requireDrop(node.tables());
@@ -218,7 +218,7 @@ final class BenchLoadCommand extends OwnNodesCommand {
             Load load = Loads.closed(
                     node.bucket(StorageNode.DEFAULT_BUCKET),
                     inFlight,
-                    Mix.READS,
+                    Mix.onlyGets(),
                     KeyDistribution.uniform.over(keys),
                     inFlight);
             Measurement gets = Loads.measured(load, process, Duration.ZERO, duration);

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
             "  kvctl bench loops --nodes 1 --loops 1,4,7 --heap 3g"
         })
 final class BenchLoopsCommand extends OwnNodesCommand {
+    private static final long KEYS = 100_000;
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
     private static final Duration SETTLE = Duration.ofMillis(200);
@@ -72,7 +73,7 @@ final class BenchLoopsCommand extends OwnNodesCommand {
         }
 
         Measurement turn() throws InterruptedException {
-            Load load = Loads.uniform(target, IN_FLIGHT * loops, Mix.HALF, SuiteTargets.KEYS);
+            Load load = Loads.uniform(target, IN_FLIGHT * loops, Mix.half(), KEYS);
             return Loads.measured(load, cluster.processes(), SETTLE, TURN);
         }
     }
@@ -95,7 +96,7 @@ final class BenchLoopsCommand extends OwnNodesCommand {
                         start(directory("loops").resolve("c" + trials.size()), nodes, shape().withLoops(loops));
                 LoopTrial trial = new LoopTrial(loops, cluster, pipeline(cluster, VALUE_SIZE, true));
                 trials.add(trial);
-                fill(trial.target, SuiteTargets.KEYS);
+                fill(trial.target, KEYS);
             }
             measure(trials);
             return report(json(trials), text(trials));
@@ -149,10 +150,10 @@ final class BenchLoopsCommand extends OwnNodesCommand {
                 options().timeout(),
                 LoadOptions.value(VALUE_SIZE),
                 ReadOptions.getDefaultInstance())) {
-            Load full = Loads.uniform(unary, IN_FLIGHT * trial.loops, Mix.HALF, SuiteTargets.KEYS);
+            Load full = Loads.uniform(unary, IN_FLIGHT * trial.loops, Mix.half(), KEYS);
             double maximum = Loads.measured(full, cluster.processes(), TURN.multipliedBy(warmUpRounds), TURN)
                     .throughput();
-            Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(SuiteTargets.KEYS), 1);
+            Work work = Work.random(Mix.half(), KeyDistribution.uniform.over(KEYS), 1);
             Supplier<Load> half =
                     () -> new OpenLoop(unary, work, Math.max(1, maximum / 2), 4 * IN_FLIGHT * trial.loops).inBatches();
             // Unmeasured: the compilers work on the new load, and the writes of the full load are flushed.

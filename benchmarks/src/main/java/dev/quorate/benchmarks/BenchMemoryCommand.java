@@ -94,8 +94,8 @@ final class BenchMemoryCommand extends OwnNodesCommand {
         require(inFlight >= 1 && inFlight <= 100_000, "--in-flight must be 1 to 100000");
         require(siblings >= 1 && siblings <= 32, "--siblings must be 1 to 32");
         require(
-                valueSize >= 1 && valueSize <= LoadOptions.LARGEST_BY_DEFAULT,
-                "--value-size must be 1 to " + LoadOptions.LARGEST_BY_DEFAULT);
+                valueSize >= 1 && valueSize <= LoadOptions.largestValueBytes(),
+                "--value-size must be 1 to " + LoadOptions.largestValueBytes());
         require(idle >= 1 && idle <= 1000, "--idle must be 1 to 1000");
         require(rate > 0, "--rate must be above 0");
         ReadOptions strict = ReadOptions.newBuilder().setMode(Mode.MODE_STRICT).build();
@@ -131,7 +131,8 @@ final class BenchMemoryCommand extends OwnNodesCommand {
     }
 
     private Measurement measured(Target small, RunningCluster cluster, Duration time) throws InterruptedException {
-        OpenLoop load = new OpenLoop(small, Work.random(Mix.READS, KeyDistribution.uniform.over(SMALL_KEYS), 1), rate);
+        OpenLoop load =
+                new OpenLoop(small, Work.random(Mix.onlyGets(), KeyDistribution.uniform.over(SMALL_KEYS), 1), rate);
         return cluster.measure(load, time);
     }
 

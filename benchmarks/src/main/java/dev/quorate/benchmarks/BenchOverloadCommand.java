@@ -79,7 +79,7 @@ final class BenchOverloadCommand extends StressCommand {
             paramLabel = "NUMBER",
             defaultValue = "20000",
             description = "Operations in flight above which the generator drops new ones. Default: ${DEFAULT-VALUE}.")
-    private int mostInFlight = OpenLoop.MOST_IN_FLIGHT;
+    private int mostInFlight = OpenLoop.usualMostInFlight();
 
     @Option(
             names = "--transport",
@@ -111,17 +111,17 @@ final class BenchOverloadCommand extends StressCommand {
     protected ExitCode run() throws Exception {
         require(factor > 0, "--factor must be above 0");
         require(
-                greedy >= 0 && greedy <= PipelineTarget.MOST_IN_FLIGHT,
-                "--greedy must be 0 to " + PipelineTarget.MOST_IN_FLIGHT);
+                greedy >= 0 && greedy <= PipelineTarget.mostInFlight(),
+                "--greedy must be 0 to " + PipelineTarget.mostInFlight());
         require(
-                mostInFlight >= 1 && mostInFlight <= PipelineTarget.MOST_IN_FLIGHT,
-                "--most-in-flight must be 1 to " + PipelineTarget.MOST_IN_FLIGHT);
+                mostInFlight >= 1 && mostInFlight <= PipelineTarget.mostInFlight(),
+                "--most-in-flight must be 1 to " + PipelineTarget.mostInFlight());
         require(
                 connections == 1 || transport == TransportKind.unary && connections >= 1 && connections <= 100,
                 "--connections must be 1 to 100, and needs --transport unary");
         require(
-                valueSize >= 0 && valueSize <= LoadOptions.LARGEST_BY_DEFAULT,
-                "--value-size must be 0 to " + LoadOptions.LARGEST_BY_DEFAULT);
+                valueSize >= 0 && valueSize <= LoadOptions.largestValueBytes(),
+                "--value-size must be 0 to " + LoadOptions.largestValueBytes());
         require(keys >= 1, "--key-count must be at least 1");
         require(
                 quiet.compareTo(LEAST_QUIET) >= 0,
@@ -153,7 +153,7 @@ final class BenchOverloadCommand extends StressCommand {
     private Neighbour offerBesideGreedyClient(RunningCluster cluster, OverloadTrial trial, double operationsPerSecond)
             throws InterruptedException {
         try (Target own = target(cluster)) {
-            Load load = Loads.uniform(own, greedy, Mix.WRITES, keys);
+            Load load = Loads.uniform(own, greedy, Mix.onlyPuts(), keys);
             long beganNanos = System.nanoTime();
             load.start();
             try {
@@ -201,7 +201,7 @@ final class BenchOverloadCommand extends StressCommand {
         for (OverloadTrial.Phase phase : OverloadTrial.Phase.values()) {
             Latencies response = outcome.response(phase);
             SortedMap<String, Long> failures = outcome.failures(phase);
-            failures.remove(OpenLoop.TOO_MANY_WAITING);
+            failures.remove(OpenLoop.droppedReason());
             table.row(
                     phase.name().toLowerCase(Locale.ROOT),
                     format("%,.0f", outcome.goodput(phase)),

@@ -90,7 +90,8 @@ final class BenchRestartCommand extends StressCommand {
                 Target target = pipeline(cluster, valueSize, true)) {
             double offered = warmUpAndChooseRate(cluster, target);
             json.addProperty("rate", Math.round(offered));
-            OpenLoop load = new OpenLoop(target, Work.random(Mix.HALF, KeyDistribution.uniform.over(keys), 1), offered);
+            OpenLoop load =
+                    new OpenLoop(target, Work.random(Mix.half(), KeyDistribution.uniform.over(keys), 1), offered);
             load.start();
             try {
                 results = measure(cluster, new RestartTrial(cluster, load), rounds);
@@ -108,7 +109,7 @@ final class BenchRestartCommand extends StressCommand {
             return findMaximum(cluster, target) / 3;
         }
         fill(target, keys);
-        cluster.measure(Loads.uniform(target, USERS, Mix.HALF, keys), warmUp);
+        cluster.measure(Loads.uniform(target, USERS, Mix.half(), keys), warmUp);
         return rate;
     }
 

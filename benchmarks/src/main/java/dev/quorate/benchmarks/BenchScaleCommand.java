@@ -116,9 +116,9 @@ final class BenchScaleCommand extends OwnNodesCommand {
                 if (size.clients() > CLIENTS) {
                     connectInTurn(target, size.clients());
                 }
-                running.measure(size.load(target, Mix.READS), warmUp);
-                Measurement reads = running.measure(size.load(target, Mix.READS), duration);
-                Measurement writes = running.measure(size.load(target, Mix.WRITES), duration);
+                running.measure(size.load(target, Mix.onlyGets()), warmUp);
+                Measurement reads = running.measure(size.load(target, Mix.onlyGets()), duration);
+                Measurement writes = running.measure(size.load(target, Mix.onlyPuts()), duration);
                 ServerProcesses.Memory memory = running.processes().memory();
                 return new Row(size, reads, writes, memory.bytes() - memory.ofFiles(), ready);
             }

@@ -163,13 +163,13 @@ final class BenchSuiteCommand extends OwnNodesCommand {
                     || groups.stream().flatMap(List::stream).anyMatch(each -> each.subject() == subject);
             if (used) {
                 say("warming up " + subject.text());
-                targets.measure(new SuiteCase(subject, Mix.HALF, size, WARM_UP_USERS), warmUp);
+                targets.measure(new SuiteCase(subject, Mix.half(), size, WARM_UP_USERS), warmUp);
             }
         }
         for (int round = 1; round <= rounds; round++) {
             for (List<SuiteCase> group : groups) {
                 SuiteCase first = group.get(0);
-                SuiteCase echo = new SuiteCase(Subject.ECHO, Mix.READS, size, first.inFlight());
+                SuiteCase echo = new SuiteCase(Subject.ECHO, Mix.onlyGets(), size, first.inFlight());
                 Measurement ceiling = targets.measure(echo, duration);
                 result.add(echo, ceiling, ceiling);
                 say(progress(round, echo, ceiling));

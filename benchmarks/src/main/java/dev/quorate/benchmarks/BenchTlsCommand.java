@@ -145,7 +145,7 @@ final class BenchTlsCommand extends OwnNodesCommand {
 
     private Measurement measure(Side side, Duration time) throws InterruptedException {
         Load load =
-                Loads.closed(side.target, inFlight, Mix.HALF, KeyDistribution.uniform.over(KEYS), side.rounds.size());
+                Loads.closed(side.target, inFlight, Mix.half(), KeyDistribution.uniform.over(KEYS), side.rounds.size());
         return Loads.measured(load, side.cluster.processes(), SETTLE, time);
     }
 

@@ -102,7 +102,7 @@ final class BenchTypesCommand extends OwnNodesCommand {
         }
         Target hot = bucket(cluster, "hot", TypeName.linearizable).writing(WriteCall.increment);
         cases.add(new TypeCase(
-                "linearizable, increments of one key", hot, cluster.processes(), Mix.WRITES, 1, new ArrayList<>()));
+                "linearizable, increments of one key", hot, cluster.processes(), Mix.onlyPuts(), 1, new ArrayList<>()));
         if (etcd != null) {
             etcd.start();
             Target target = new EtcdTarget(etcd.addresses(), options().timeout(), key -> VALUE);
@@ -127,7 +127,7 @@ final class BenchTypesCommand extends OwnNodesCommand {
 
     private void addMixes(String name, Target target, ServerProcesses servers) throws InterruptedException {
         fill(target, keys);
-        for (Mix mix : List.of(Mix.READS, Mix.WRITES, Mix.HALF)) {
+        for (Mix mix : List.of(Mix.onlyGets(), Mix.onlyPuts(), Mix.half())) {
             cases.add(new TypeCase(name, target, servers, mix, keys, new ArrayList<>()));
         }
     }

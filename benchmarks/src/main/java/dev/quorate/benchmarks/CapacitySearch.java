@@ -32,7 +32,7 @@ record CapacitySearch(CapacityStep best, List<CapacityStep> steps) {
     static CapacitySearch from(double guess, Trial trial, Consumer<String> progress) throws InterruptedException {
         List<CapacityStep> steps = new ArrayList<>();
         CapacityStep best = null;
-        double tooHigh = LoadOptions.HIGHEST_RATE;
+        double tooHigh = LoadOptions.highestRate();
         double rate = Math.max(LOWEST_RATE, guess);
         boolean repeated = false;
         while (best == null || tooHigh > best.rate() * PRECISION) {

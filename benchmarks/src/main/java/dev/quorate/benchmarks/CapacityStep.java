@@ -27,7 +27,7 @@ record CapacityStep(double rate, double throughput, double inTime, double p99Mic
         try {
             TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
             before = cluster.workDone();
-            measured = Measurement.take(load, ServerProcesses.NONE, duration);
+            measured = Measurement.take(load, ServerProcesses.none(), duration);
             after = cluster.workDone();
         } finally {
             load.stop();

@@ -101,13 +101,13 @@ final class CompareChart {
         int height = ROWS_TOP + rows.size() * ROW_HEIGHT + MARGIN;
         String title = "How many times better or worse Quorate is than other stores";
         Svg svg = new Svg(WIDTH, height, title);
-        svg.rectangle(new Point(0.5, 0.5), WIDTH - 1, height - 1, Svg.BACKGROUND, Svg.BORDER);
-        svg.text(new Point(MARGIN, 32), Anchor.start, 18, Svg.INK, title);
-        svg.text(new Point(MARGIN, 54), Anchor.start, FONT, Svg.FAINT_INK, result.conditions());
+        svg.rectangle(new Point(0.5, 0.5), WIDTH - 1, height - 1, Svg.background(), Svg.border());
+        svg.text(new Point(MARGIN, 32), Anchor.start, 18, Svg.ink(), title);
+        svg.text(new Point(MARGIN, 54), Anchor.start, FONT, Svg.faintInk(), result.conditions());
         drawLegend(svg, 0, BEHIND, "Left: the other store is better");
         drawLegend(svg, 1, AHEAD, "Right: Quorate is better");
         drawLegend(svg, 2, UNDECIDED, "The line reaches both sides");
-        svg.text(new Point(WIDTH - MARGIN, 78), Anchor.end, FONT, Svg.FAINT_INK, "Logarithmic scale");
+        svg.text(new Point(WIDTH - MARGIN, 78), Anchor.end, FONT, Svg.faintInk(), "Logarithmic scale");
         drawHead(svg, result.quorate(), COLUMNS_LEFT - 8, Anchor.end);
         for (int peer = 0; peer < result.peers().size(); peer++) {
             drawHead(svg, result.peers().get(peer), centre(peer), Anchor.middle);
@@ -131,21 +131,21 @@ final class CompareChart {
     private static void drawLegend(Svg svg, int position, String colour, String text) {
         double x = MARGIN + position * 240;
         svg.rectangle(new Point(x, 67), SMALL_FONT, SMALL_FONT, colour, "none");
-        svg.text(new Point(x + 18, 78), Anchor.start, FONT, Svg.INK, text);
+        svg.text(new Point(x + 18, 78), Anchor.start, FONT, Svg.ink(), text);
     }
 
     private static void drawHead(Svg svg, StoreFigures store, double x, Anchor anchor) {
-        svg.text(new Point(x, HEADS_TOP), anchor, 14, Svg.INK, store.name());
+        svg.text(new Point(x, HEADS_TOP), anchor, 14, Svg.ink(), store.name());
         List<String> notes = List.of(store.setting(), store.durability(), format("%,d failed", store.failed()));
         for (int line = 0; line < notes.size(); line++) {
-            svg.text(new Point(x, HEADS_TOP + 17 + 15 * line), anchor, SMALL_FONT, Svg.FAINT_INK, notes.get(line));
+            svg.text(new Point(x, HEADS_TOP + 17 + 15 * line), anchor, SMALL_FONT, Svg.faintInk(), notes.get(line));
         }
     }
 
     private void drawRow(Svg svg, ChartRow row, double y, double reach) {
         double top = y - ROW_HEIGHT / 2.0;
         if (row.bars.isEmpty()) {
-            svg.rectangle(new Point(MARGIN - 6, top + 1), WIDTH - 2 * MARGIN + 12, ROW_HEIGHT - 2, Svg.GRID, "none");
+            svg.rectangle(new Point(MARGIN - 6, top + 1), WIDTH - 2 * MARGIN + 12, ROW_HEIGHT - 2, Svg.grid(), "none");
         } else {
             label(svg, COLUMNS_LEFT - 8, y, Anchor.end, row.ownFigure);
         }
@@ -153,7 +153,7 @@ final class CompareChart {
         for (int peer = 0; peer < row.bars.size(); peer++) {
             double x = centre(peer);
             LogAxis axis = new LogAxis(1 / reach, reach, x - columnWidth / 2 + 3, x + columnWidth / 2 - 3);
-            svg.line(List.of(new Point(x, top), new Point(x, top + ROW_HEIGHT)), Svg.BORDER, 1);
+            svg.line(List.of(new Point(x, top), new Point(x, top + ROW_HEIGHT)), Svg.border(), 1);
             row.bars
                     .get(peer)
                     .ifPresentOrElse(
@@ -172,7 +172,7 @@ final class CompareChart {
                 BAR_HEIGHT,
                 bar.colour(),
                 "none");
-        svg.line(List.of(new Point(low, y), new Point(high, y)), Svg.INK, 1);
+        svg.line(List.of(new Point(low, y), new Point(high, y)), Svg.ink(), 1);
         // The side opposite the bar has room for the number.
         String number = format(bar.lead() < 9.95 ? "%.1f×" : "%.0f×", bar.lead());
         if (bar.factor >= 1) {
@@ -183,6 +183,6 @@ final class CompareChart {
     }
 
     private static void label(Svg svg, double x, double middle, Anchor anchor, String text) {
-        svg.text(new Point(x, middle + FONT / 3.0), anchor, FONT, Svg.INK, text);
+        svg.text(new Point(x, middle + FONT / 3.0), anchor, FONT, Svg.ink(), text);
     }
 }

@@ -70,7 +70,7 @@ final class DemandingClients {
     }
 
     private static JsonObject ask(ClientAccess nodes, int inFlight, Duration timeout) throws IOException {
-        Load load = Loads.uniform(new BigAnswers(nodes, timeout), inFlight, Mix.READS, 1);
+        Load load = Loads.uniform(new BigAnswers(nodes, timeout), inFlight, Mix.onlyGets(), 1);
         load.start();
         awaitEndOfInput();
         Recording.Interval answers = load.recording().take();

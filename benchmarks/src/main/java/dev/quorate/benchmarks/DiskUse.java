@@ -28,7 +28,7 @@ record DiskUse(long storedBytes, long lmdbBytes, long logBytes) {
             lmdb += inLmdb.get();
             log += inLog.get();
         }
-        return Optional.of(new DiskUse(keys * (BenchKey.BYTES + valueSize) * file.replicas(), lmdb, log));
+        return Optional.of(new DiskUse(keys * (BenchKey.sizeBytes() + valueSize) * file.replicas(), lmdb, log));
     }
 
     /** Of a data directory, without its log and its spare file. */

@@ -36,7 +36,7 @@ final class LedgerTarget implements Target {
 
     LedgerTarget(QuorateClient.Builder cluster, String bucketName, byte[] filling, WriteLedger ledger) {
         this.client = cluster.transport(Transport.PIPELINE)
-                .maxInFlight(PipelineTarget.MOST_IN_FLIGHT)
+                .maxInFlight(PipelineTarget.mostInFlight())
                 .maxInFlightBytes(Integer.MAX_VALUE)
                 .build();
         this.bucket = client.bucket(bucketName);

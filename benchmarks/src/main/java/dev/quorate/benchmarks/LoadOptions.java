@@ -52,10 +52,19 @@ final class LoadOptions {
 
     private static final long MOST_KEYS = 1_000_000_000;
     private static final int MOST_IN_FLIGHT = 10_000;
-    static final double HIGHEST_RATE = 10_000_000;
+    private static final double HIGHEST_RATE = 10_000_000;
     private static final int LARGEST_VALUE = 1 << 20;
     /** The largest value that a node accepts by default: key and value together have at most 10 KiB. */
-    static final int LARGEST_BY_DEFAULT = (10 << 10) - BenchKey.BYTES;
+    private static final int LARGEST_BY_DEFAULT = (10 << 10) - BenchKey.sizeBytes();
+
+    /** In operations per second. */
+    static double highestRate() {
+        return HIGHEST_RATE;
+    }
+
+    static int largestValueBytes() {
+        return LARGEST_BY_DEFAULT;
+    }
 
     void check() {
         checkInFlight(inFlight);

@@ -18,11 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class Loads {
     private static final int LOADERS = 128;
 
-    static final Duration SETTLE = Duration.ofMillis(700);
+    private static final Duration SETTLE = Duration.ofMillis(700);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long RETRY_MILLIS = 100;
 
     private Loads() {}
+
+    /** How long a load runs before it is measured, unless the caller gives another time. */
+    static Duration usualSettle() {
+        return SETTLE;
+    }
 
     static ClosedLoop closed(Target target, int users, Mix mix, KeyDistribution.Chooser keys, long seed) {
         return new ClosedLoop(

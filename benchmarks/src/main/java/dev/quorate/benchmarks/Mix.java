@@ -10,14 +10,24 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Shares of operations in percent, for example {@code get=95,put=5}. */
 record Mix(int getPercent, int putPercent, int deletePercent) {
-    static final Mix READS = new Mix(100, 0, 0);
-    static final Mix WRITES = new Mix(0, 100, 0);
-    static final Mix HALF = new Mix(50, 50, 0);
 
     Mix {
         if (getPercent < 0 || putPercent < 0 || deletePercent < 0 || getPercent + putPercent + deletePercent != 100) {
             throw new IllegalArgumentException("the shares of a mix must add up to 100 percent");
         }
+    }
+
+    static Mix onlyGets() {
+        return new Mix(100, 0, 0);
+    }
+
+    static Mix onlyPuts() {
+        return new Mix(0, 100, 0);
+    }
+
+    /** Half gets and half puts. */
+    static Mix half() {
+        return new Mix(50, 50, 0);
     }
 
     static Mix parse(String text) {

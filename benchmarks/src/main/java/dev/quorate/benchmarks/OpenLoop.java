@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpenLoop implements Load {
     /** Above this, the system is overloaded, and more waiting operations would only fill the memory of the generator. */
-    static final String TOO_MANY_WAITING = "NOT_STARTED_TOO_MANY_WAITING";
+    private static final String TOO_MANY_WAITING = "NOT_STARTED_TOO_MANY_WAITING";
 
-    static final int MOST_IN_FLIGHT = 20_000;
+    private static final int MOST_IN_FLIGHT = 20_000;
     private static final long LAST_ANSWERS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -46,6 +46,15 @@ final class OpenLoop implements Load {
         this.mostInFlight = mostInFlight;
         this.rateAtSecond = rateAtSecond;
         pacer.setDaemon(true);
+    }
+
+    /** The reason under which a {@link Recording} counts operations that were dropped because too many were in flight. */
+    static String droppedReason() {
+        return TOO_MANY_WAITING;
+    }
+
+    static int usualMostInFlight() {
+        return MOST_IN_FLIGHT;
     }
 
     /** Starts what is due once in a millisecond, which is late, but leaves the cores to the nodes. Call before the start. */

@@ -57,7 +57,7 @@ final class OutageTrial {
 
     OutageRound run(Target target, long seed) throws IOException, InterruptedException {
         OpenLoop load = new OpenLoop(
-                target, Work.random(Mix.HALF, KeyDistribution.uniform.over(plan.keys()), seed), plan.rate());
+                target, Work.random(Mix.half(), KeyDistribution.uniform.over(plan.keys()), seed), plan.rate());
         beganNanos = System.nanoTime();
         load.start();
         try {

@@ -31,7 +31,7 @@ record OverloadSecond(
 
     /** Operations that the generator did not start, because too many were in flight. */
     long left() {
-        return load.failures().getOrDefault(OpenLoop.TOO_MANY_WAITING, 0L);
+        return load.failures().getOrDefault(OpenLoop.droppedReason(), 0L);
     }
 
     /** Operations that were started and failed. */

@@ -44,7 +44,7 @@ final class OverloadTrial {
 
     void offer(Phase phase, double operationsPerSecond, Duration duration) throws InterruptedException {
         Load load = new OpenLoop(
-                target, Work.random(Mix.HALF, keys, phase.ordinal() + 1), operationsPerSecond, mostInFlight);
+                target, Work.random(Mix.half(), keys, phase.ordinal() + 1), operationsPerSecond, mostInFlight);
         load.start();
         try {
             long beginNanos = System.nanoTime();

@@ -1,11 +1,5 @@
 package dev.quorate.benchmarks;
 
-import static dev.quorate.benchmarks.Svg.BACKGROUND;
-import static dev.quorate.benchmarks.Svg.BORDER;
-import static dev.quorate.benchmarks.Svg.FAINT_INK;
-import static dev.quorate.benchmarks.Svg.GRID;
-import static dev.quorate.benchmarks.Svg.INK;
-
 import dev.quorate.benchmarks.Svg.Anchor;
 import dev.quorate.benchmarks.Svg.Point;
 import java.util.ArrayList;
@@ -66,9 +60,9 @@ final class PanelPicture {
         int lowerTop = TOP + PANEL_HEIGHT + GAP;
         int height = lowerTop + PANEL_HEIGHT + BOTTOM;
         Svg svg = new Svg(width, height, words.title() + ". " + words.subtitle());
-        svg.rectangle(new Point(0, 0), width, height, BACKGROUND, BACKGROUND);
-        svg.text(new Point(20, 30), Anchor.start, 18, INK, words.title());
-        svg.text(new Point(20, 51), Anchor.start, 12, FAINT_INK, words.subtitle());
+        svg.rectangle(new Point(0, 0), width, height, Svg.background(), Svg.background());
+        svg.text(new Point(20, 30), Anchor.start, 18, Svg.ink(), words.title());
+        svg.text(new Point(20, 51), Anchor.start, 12, Svg.faintInk(), words.subtitle());
         legend(svg, width);
         row(svg, TOP, words.upperAxis(), Series::upper);
         row(svg, lowerTop, words.lowerAxis(), Series::lower);
@@ -78,7 +72,7 @@ final class PanelPicture {
                     new Point(left(i) + PANEL_WIDTH / 2.0, height - 16),
                     Anchor.middle,
                     13,
-                    INK,
+                    Svg.ink(),
                     panels.get(i).title());
         }
         return svg.toString();
@@ -96,7 +90,7 @@ final class PanelPicture {
         List<Series> series = panels.get(0).series();
         for (int i = series.size() - 1; i >= 0; i--) {
             Series each = series.get(i);
-            svg.text(new Point(x, 76), Anchor.end, 13, INK, each.name());
+            svg.text(new Point(x, 76), Anchor.end, 13, Svg.ink(), each.name());
             x -= 10 + 9.0 * each.name().length();
             svg.line(List.of(new Point(x - 22, 72), new Point(x, 72)), each.colour(), 2);
             svg.dot(new Point(x - 11, 72), 3.5, each.colour());
@@ -109,9 +103,9 @@ final class PanelPicture {
         panels.forEach(panel ->
                 panel.series().forEach(series -> drawable(values.apply(series)).forEach(value -> all.add(value.y()))));
         LogAxis up = LogAxis.around(all, top + PANEL_HEIGHT, top);
-        svg.upright(new Point(20, top + PANEL_HEIGHT / 2.0), 13, INK, label);
+        svg.upright(new Point(20, top + PANEL_HEIGHT / 2.0), 13, Svg.ink(), label);
         for (double tick : up.ticks()) {
-            svg.text(new Point(LEFT - 8.0, up.at(tick) + 4), Anchor.end, 11, FAINT_INK, LogAxis.text(tick));
+            svg.text(new Point(LEFT - 8.0, up.at(tick) + 4), Anchor.end, 11, Svg.faintInk(), LogAxis.text(tick));
         }
         for (int i = 0; i < panels.size(); i++) {
             Panel panel = panels.get(i);
@@ -119,16 +113,16 @@ final class PanelPicture {
             for (double tick : up.ticks()) {
                 svg.line(
                         List.of(new Point(left(i), up.at(tick)), new Point(left(i) + PANEL_WIDTH, up.at(tick))),
-                        GRID,
+                        Svg.grid(),
                         1);
             }
             for (double tick : panel.ticks()) {
                 svg.line(
                         List.of(new Point(across.at(tick), top), new Point(across.at(tick), top + PANEL_HEIGHT)),
-                        GRID,
+                        Svg.grid(),
                         1);
             }
-            svg.rectangle(new Point(left(i), top), PANEL_WIDTH, PANEL_HEIGHT, "none", BORDER);
+            svg.rectangle(new Point(left(i), top), PANEL_WIDTH, PANEL_HEIGHT, "none", Svg.border());
             for (Series series : panel.series()) {
                 List<Point> points = drawable(values.apply(series)).stream()
                         .map(value -> new Point(across.at(value.x()), up.at(value.y())))
@@ -154,7 +148,7 @@ final class PanelPicture {
         for (double tick : panel.ticks()) {
             double x = across.at(tick);
             if (x - last >= TICK_ROOM) {
-                svg.text(new Point(x, bottom + 17), Anchor.middle, 11, FAINT_INK, LogAxis.text(tick));
+                svg.text(new Point(x, bottom + 17), Anchor.middle, 11, Svg.faintInk(), LogAxis.text(tick));
                 last = x;
             }
         }

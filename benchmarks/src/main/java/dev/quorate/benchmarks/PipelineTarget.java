@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Nodes, through the Java SDK as applications use it: requests go to owners, in a pipeline, and writes carry the context of the last one. */
 final class PipelineTarget implements Target {
     /** Below this, the client refuses nothing itself, so that every refusal comes from a node. */
-    static final int MOST_IN_FLIGHT = 1 << 16;
+    private static final int MOST_IN_FLIGHT = 1 << 16;
 
     private final QuorateClient client;
     private final Bucket<byte[]> bucket;
@@ -26,6 +26,10 @@ final class PipelineTarget implements Target {
     private final ReadOptions reads;
     private final WriteOptions writes;
     private WriteCall writeCall = WriteCall.put;
+
+    static int mostInFlight() {
+        return MOST_IN_FLIGHT;
+    }
 
     /** For the default bucket, with its R and W. */
     static PipelineTarget plain(ClientAccess nodes, Duration timeout, byte[] value, boolean missingIsFailure) {

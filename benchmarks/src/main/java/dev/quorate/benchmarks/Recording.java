@@ -15,13 +15,18 @@ import org.HdrHistogram.Recorder;
 final class Recording {
     private static final long LONGEST_NANOS = Duration.ofMinutes(2).toNanos();
     /** Significant digits of every histogram here: 0.1 %. */
-    static final int DIGITS = 3;
+    private static final int DIGITS = 3;
 
     private final Recorder service = new Recorder(LONGEST_NANOS, DIGITS);
     private final Recorder response = new Recorder(LONGEST_NANOS, DIGITS);
     private final ConcurrentHashMap<String, LongAdder> failures = new ConcurrentHashMap<>();
     private final LongAdder started = new LongAdder();
     private final LongAdder ended = new LongAdder();
+
+    /** Has the precision of the recorded times, so they can be added to it. */
+    static Histogram emptyHistogram() {
+        return new Histogram(DIGITS);
+    }
 
     void start() {
         started.increment();
@@ -52,7 +57,7 @@ final class Recording {
     record Interval(Histogram service, Histogram response, SortedMap<String, Long> failures) {
         /** Consecutive intervals as one. */
         static Interval sum(Stream<Interval> intervals) {
-            Interval sum = new Interval(new Histogram(DIGITS), new Histogram(DIGITS), new TreeMap<>());
+            Interval sum = new Interval(emptyHistogram(), emptyHistogram(), new TreeMap<>());
             intervals.forEach(each -> {
                 sum.service.add(each.service);
                 sum.response.add(each.response);

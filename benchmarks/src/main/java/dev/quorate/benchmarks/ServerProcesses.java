@@ -10,10 +10,14 @@ import java.util.concurrent.TimeUnit;
  * counts as zero, since its share is unknown.
  */
 record ServerProcesses(List<Long> pids) {
-    static final ServerProcesses NONE = new ServerProcesses(List.of());
 
     ServerProcesses {
         pids = List.copyOf(pids);
+    }
+
+    /** For servers whose processes are not known, such as those on other machines. */
+    static ServerProcesses none() {
+        return new ServerProcesses(List.of());
     }
 
     boolean known() {

@@ -160,7 +160,7 @@ final class StorageNode implements AutoCloseable {
     double space(long keys) throws InterruptedException {
         long used = DiskUse.tableBytes(cluster.data(cluster.nodes().get(0)))
                 .orElseThrow(() -> CommandFailure.precondition("cannot measure the size of " + tables(), "install du"));
-        return (double) used / (keys * (BenchKey.BYTES + valueSize));
+        return (double) used / (keys * (BenchKey.sizeBytes() + valueSize));
     }
 
     @Override

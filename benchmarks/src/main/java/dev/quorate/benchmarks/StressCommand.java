@@ -30,7 +30,7 @@ abstract class StressCommand extends OwnNodesCommand {
     /** Writes the keys and warms the nodes up. Returns the operations per second of a closed loop. */
     final double findMaximum(RunningCluster cluster, Target target) throws InterruptedException {
         fill(target, keys);
-        Load load = Loads.uniform(target, USERS, Mix.HALF, keys);
+        Load load = Loads.uniform(target, USERS, Mix.half(), keys);
         double maximum =
                 Loads.measured(load, cluster.processes(), warmUp, MEASURED).throughput();
         say(format("maximum %,.0f operations/s", maximum));

@@ -37,7 +37,7 @@ record SuiteCase(Subject subject, Mix mix, int valueSize, int inFlight) {
         if (subject == Subject.ECHO) {
             return "echo";
         }
-        return mix.equals(Mix.READS) ? "GET" : mix.equals(Mix.WRITES) ? "PUT" : "50/50";
+        return mix.equals(Mix.onlyGets()) ? "GET" : mix.equals(Mix.onlyPuts()) ? "PUT" : "50/50";
     }
 
     /** Cases that share one measurement of the echo. Few, so that the machine is equally fast for all of them. */
@@ -49,7 +49,7 @@ record SuiteCase(Subject subject, Mix mix, int valueSize, int inFlight) {
                     continue;
                 }
                 List<SuiteCase> group = new ArrayList<>();
-                for (Mix mix : List.of(Mix.READS, Mix.WRITES, Mix.HALF)) {
+                for (Mix mix : List.of(Mix.onlyGets(), Mix.onlyPuts(), Mix.half())) {
                     SuiteCase each = new SuiteCase(subject, mix, valueSize, users);
                     if (wanted == null || wanted.matcher(each.name()).find()) {
                         group.add(each);

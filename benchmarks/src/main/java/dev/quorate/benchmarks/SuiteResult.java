@@ -66,7 +66,7 @@ final class SuiteResult {
     void writeHistograms(Path folder) throws IOException {
         Files.createDirectories(folder);
         for (Map.Entry<SuiteCase, List<Round>> entry : measured.entrySet()) {
-            Histogram all = new Histogram(Recording.DIGITS);
+            Histogram all = Recording.emptyHistogram();
             entry.getValue().forEach(round -> all.add(round.measurement().service()));
             String name = entry.getKey().name().replaceAll("[^A-Za-z0-9]+", "-");
             Latencies.writeHistogram(all, folder.resolve(name + ".hgrm"));

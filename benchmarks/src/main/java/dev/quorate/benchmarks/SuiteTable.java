@@ -22,20 +22,20 @@ final class SuiteTable {
     private record Goal(SuiteCase what, Function<Summary, Spread> figure, String row) {}
 
     private static final List<Goal> GOALS = List.of(
-            ratio(Subject.ONE_UNARY, Mix.READS, "| GET, unary / echo | %.2f | 0.95 | 1.1 |"),
-            ratio(Subject.ONE_UNARY, Mix.WRITES, "| PUT, unary / echo | %.2f | 0.55 | 0.75 |"),
-            ratio(Subject.ONE_UNARY, Mix.HALF, "| 50/50, unary / echo | %.2f | 0.65 | 0.80 |"),
-            ratio(Subject.ONE_PIPELINE, Mix.READS, "| GET over Pipeline / unary echo | %.2f | 2.5 | 4 |"),
-            ratio(Subject.ONE_PIPELINE, Mix.WRITES, "| PUT over Pipeline / unary echo | %.2f | 1.0 | 1.3 |"),
-            ratio(Subject.THREE_UNARY, Mix.HALF, "| three nodes R=W=2, 50/50, unary / echo | %.2f | 0.25 | 0.30 |"),
+            ratio(Subject.ONE_UNARY, Mix.onlyGets(), "| GET, unary / echo | %.2f | 0.95 | 1.1 |"),
+            ratio(Subject.ONE_UNARY, Mix.onlyPuts(), "| PUT, unary / echo | %.2f | 0.55 | 0.75 |"),
+            ratio(Subject.ONE_UNARY, Mix.half(), "| 50/50, unary / echo | %.2f | 0.65 | 0.80 |"),
+            ratio(Subject.ONE_PIPELINE, Mix.onlyGets(), "| GET over Pipeline / unary echo | %.2f | 2.5 | 4 |"),
+            ratio(Subject.ONE_PIPELINE, Mix.onlyPuts(), "| PUT over Pipeline / unary echo | %.2f | 1.0 | 1.3 |"),
+            ratio(Subject.THREE_UNARY, Mix.half(), "| three nodes R=W=2, 50/50, unary / echo | %.2f | 0.25 | 0.30 |"),
             ratio(
                     Subject.THREE_PIPELINE,
-                    Mix.HALF,
+                    Mix.half(),
                     "| three nodes R=W=2, 50/50, pipeline / unary echo | %.2f | 0.35 | 0.40 |"),
             cpu(Subject.THREE_UNARY, "unary, us | %.0f | 65 | 55 |"),
             cpu(Subject.THREE_PIPELINE, "pipeline, us | %.0f | 50 | 42 |"),
             new Goal(
-                    new SuiteCase(Subject.ONE_UNARY, Mix.WRITES, TARGET_SIZE, 1),
+                    new SuiteCase(Subject.ONE_UNARY, Mix.onlyPuts(), TARGET_SIZE, 1),
                     Summary::p50Micros,
                     "| PUT, 1 in flight, p50, us | %.0f | 260 | 220 |"));
 
@@ -47,7 +47,7 @@ final class SuiteTable {
 
     private static Goal cpu(Subject subject, String restOfRow) {
         String row = "| three nodes R=W=2, server CPU per operation, 50/50, " + restOfRow;
-        return new Goal(new SuiteCase(subject, Mix.HALF, TARGET_SIZE, TARGET_USERS), Summary::serverCpuMicros, row);
+        return new Goal(new SuiteCase(subject, Mix.half(), TARGET_SIZE, TARGET_USERS), Summary::serverCpuMicros, row);
     }
 
     /** After all cases with such values, and those before them. */

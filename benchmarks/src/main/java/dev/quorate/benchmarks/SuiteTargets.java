@@ -48,7 +48,7 @@ final class SuiteTargets implements AutoCloseable {
     }
 
     Measurement measure(SuiteCase what, Duration duration) throws InterruptedException {
-        return measure(what, Loads.SETTLE, duration, 1);
+        return measure(what, Loads.usualSettle(), duration, 1);
     }
 
     /** @param seed of the order of the keys */

@@ -2,6 +2,8 @@ package dev.quorate.benchmarks;
 
 import static dev.quorate.benchmarks.Text.decimal;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -21,12 +23,6 @@ final class Svg {
         end
     }
 
-    static final String BACKGROUND = "#ffffff";
-    static final String INK = "#1f2328";
-    static final String FAINT_INK = "#59636e";
-    static final String GRID = "#e4e7eb";
-    static final String BORDER = "#afb8c1";
-
     private final StringBuilder body = new StringBuilder();
     private final int width;
     private final int height;
@@ -37,6 +33,26 @@ final class Svg {
         this.width = width;
         this.height = height;
         this.title = title;
+    }
+
+    static String background() {
+        return "#ffffff";
+    }
+
+    static String ink() {
+        return "#1f2328";
+    }
+
+    static String faintInk() {
+        return "#59636e";
+    }
+
+    static String grid() {
+        return "#e4e7eb";
+    }
+
+    static String border() {
+        return "#afb8c1";
     }
 
     void rectangle(Point corner, double wide, double high, String fill, String stroke) {
@@ -89,6 +105,14 @@ final class Svg {
                 .replace(">", "&gt;")
                 .replace("\"", "&quot;")
                 .replace("'", "&#39;");
+    }
+
+    /** Whether a picture can be saved in this file. Commands ask before they measure, so that a wrong name does not cost the run. */
+    static boolean canWrite(Path file) {
+        Path folder = file.toAbsolutePath().getParent();
+        return Files.exists(file)
+                ? !Files.isDirectory(file) && Files.isWritable(file)
+                : folder != null && Files.isDirectory(folder) && Files.isWritable(folder);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.quorate.benchmarks;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import dev.quorate.cli.terminal.CommandFailure;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,9 +11,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code bench --wave}. */
 final class WaveOptions {
-    /** Those that mean nothing without {@code --wave}. */
-    static final List<String> DEPENDENT = List.of("--period", "--settle", "--picture");
-
     private static final Duration SHORTEST = Duration.ofSeconds(2);
     private static final Duration LONGEST = Duration.ofDays(7);
 
@@ -45,6 +41,11 @@ final class WaveOptions {
                     + " Default: ${DEFAULT-VALUE}.")
     private Path picture = Path.of("wave.svg");
 
+    /** The options that mean nothing without {@code --wave}. */
+    static List<String> dependentNames() {
+        return List.of("--period", "--settle", "--picture");
+    }
+
     boolean isWanted() {
         return factor != null;
     }
@@ -56,7 +57,7 @@ final class WaveOptions {
             throw CommandFailure.usage("--wave needs --rate: the operations per second at its start and end");
         }
         require(factor >= 1, "--wave must be at least 1, not " + factor);
-        require(rate * factor <= LoadOptions.HIGHEST_RATE, "--rate times --wave must be at most 10 million");
+        require(rate * factor <= LoadOptions.highestRate(), "--rate times --wave must be at most 10 million");
         require(period.compareTo(SHORTEST) >= 0 && period.compareTo(LONGEST) <= 0, "--period must be 2s to 7d");
         require(settle.compareTo(LONGEST) <= 0, "--settle must be at most 7d");
         require(
@@ -67,14 +68,7 @@ final class WaveOptions {
                 "with --wave, --value-size must be at least " + LedgerTarget.STAMP_BYTES
                         + ": each value holds the number of its write");
         Path file = workingDirectory.resolve(picture);
-        require(canWrite(file), "cannot write the picture to " + file + "; name another file with --picture");
+        require(Svg.canWrite(file), "cannot write the picture to " + file + "; name another file with --picture");
         return new WaveTrial.Plan(new Wave(rate, factor, period), load.warmUp(), settle, file);
-    }
-
-    static boolean canWrite(Path file) {
-        Path folder = file.toAbsolutePath().getParent();
-        return Files.exists(file)
-                ? !Files.isDirectory(file) && Files.isWritable(file)
-                : folder != null && Files.isDirectory(folder) && Files.isWritable(folder);
     }
 }

@@ -1,10 +1,5 @@
 package dev.quorate.benchmarks;
 
-import static dev.quorate.benchmarks.Svg.BACKGROUND;
-import static dev.quorate.benchmarks.Svg.BORDER;
-import static dev.quorate.benchmarks.Svg.FAINT_INK;
-import static dev.quorate.benchmarks.Svg.GRID;
-import static dev.quorate.benchmarks.Svg.INK;
 import static dev.quorate.benchmarks.Text.format;
 
 import dev.quorate.benchmarks.Svg.Anchor;
@@ -136,9 +131,9 @@ final class WavePicture {
                 result.changes(),
                 result.nodeMinutes() / result.peakNodeMinutes());
         Svg svg = new Svg(WIDTH, bottom + BOTTOM, title + ". " + subtitle);
-        svg.rectangle(new Point(0, 0), WIDTH, bottom + BOTTOM, BACKGROUND, BACKGROUND);
-        svg.text(new Point(20, 30), Anchor.start, 18, INK, title);
-        svg.text(new Point(20, 51), Anchor.start, 12, FAINT_INK, subtitle);
+        svg.rectangle(new Point(0, 0), WIDTH, bottom + BOTTOM, Svg.background(), Svg.background());
+        svg.text(new Point(20, 30), Anchor.start, 18, Svg.ink(), title);
+        svg.text(new Point(20, 51), Anchor.start, 12, Svg.faintInk(), subtitle);
         int unit = seconds <= 180 ? 1 : seconds <= 6 * 3600 ? 60 : 3600;
         List<Double> times = ticks(seconds / unit, 12).stream()
                 .map(tick -> tick * unit)
@@ -148,10 +143,10 @@ final class WavePicture {
             draw(svg, panels.get(i), TOP + i * (PANEL_HEIGHT + GAP), times);
         }
         for (double time : times) {
-            svg.text(new Point(x(time), bottom + 17), Anchor.middle, 11, FAINT_INK, Text.decimal(time / unit));
+            svg.text(new Point(x(time), bottom + 17), Anchor.middle, 11, Svg.faintInk(), Text.decimal(time / unit));
         }
         String units = unit == 1 ? "seconds" : unit == 60 ? "minutes" : "hours";
-        svg.text(new Point((LEFT + RIGHT) / 2.0, bottom + 38), Anchor.middle, 13, INK, units);
+        svg.text(new Point((LEFT + RIGHT) / 2.0, bottom + 38), Anchor.middle, 13, Svg.ink(), units);
         return svg.toString();
     }
 
@@ -186,21 +181,21 @@ final class WavePicture {
             double highest = ticks.get(ticks.size() - 1);
             y = value -> bottom - PANEL_HEIGHT * value / highest;
         }
-        svg.upright(new Point(20, top + PANEL_HEIGHT / 2.0), 13, INK, panel.label());
+        svg.upright(new Point(20, top + PANEL_HEIGHT / 2.0), 13, Svg.ink(), panel.label());
         for (double tick : ticks) {
             double at = y.applyAsDouble(tick);
-            svg.line(List.of(new Point(LEFT, at), new Point(RIGHT, at)), GRID, 1);
-            svg.text(new Point(LEFT - 8, at + 4), Anchor.end, 11, FAINT_INK, LogAxis.text(tick));
+            svg.line(List.of(new Point(LEFT, at), new Point(RIGHT, at)), Svg.grid(), 1);
+            svg.text(new Point(LEFT - 8, at + 4), Anchor.end, 11, Svg.faintInk(), LogAxis.text(tick));
         }
-        times.forEach(time -> svg.line(List.of(new Point(x(time), top), new Point(x(time), bottom)), GRID, 1));
-        svg.rectangle(new Point(LEFT, top), RIGHT - LEFT, PANEL_HEIGHT, "none", BORDER);
+        times.forEach(time -> svg.line(List.of(new Point(x(time), top), new Point(x(time), bottom)), Svg.grid(), 1));
+        svg.rectangle(new Point(LEFT, top), RIGHT - LEFT, PANEL_HEIGHT, "none", Svg.border());
         double legend = LEFT;
         for (Curve curve : panel.curves()) {
             if (curve.values().findAny().isPresent()) {
                 draw(svg, curve, y);
                 List<Point> mark = List.of(new Point(legend, top - 11), new Point(legend + 22, top - 11));
                 svg.line(mark, curve.colour(), Math.max(2, curve.thickness()));
-                svg.text(new Point(legend + 28, top - 7), Anchor.start, 12, INK, curve.name());
+                svg.text(new Point(legend + 28, top - 7), Anchor.start, 12, Svg.ink(), curve.name());
                 legend += 50 + 7 * curve.name().length();
             }
         }

@@ -44,7 +44,10 @@ final class WaveTrial {
         Loads.awaitAnswer(target);
         double warmUpSeconds = plan.warmUp().toMillis() / 1e3;
         OpenLoop load = new OpenLoop(
-                target, ledger.work(), second -> plan.wave().rateAt(second - warmUpSeconds), OpenLoop.MOST_IN_FLIGHT);
+                target,
+                ledger.work(),
+                second -> plan.wave().rateAt(second - warmUpSeconds),
+                OpenLoop.usualMostInFlight());
         progress.accept("warming up for " + DurationConverter.text(plan.warmUp()) + "; " + first.text());
         load.start();
         try {

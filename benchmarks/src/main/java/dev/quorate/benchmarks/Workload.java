@@ -17,9 +17,9 @@ record Workload(String name, Mix mix, KeyDistribution.Chooser keys) {
 
         Mix mix() {
             return switch (this) {
-                case A -> Mix.HALF;
+                case A -> Mix.half();
                 case B -> new Mix(95, 5, 0);
-                case C -> Mix.READS;
+                case C -> Mix.onlyGets();
             };
         }
     }

@@ -123,7 +123,7 @@ class CompareTest {
             @Override
             public void close() {}
         };
-        Contender store = new Contender("store", StoreSetting.ETCD, failsAtFirst, ServerProcesses.NONE);
+        Contender store = new Contender("store", StoreSetting.ETCD, failsAtFirst, ServerProcesses.none());
         List<Workload> workloads = DATA.workloads(List.of(Workload.YcsbMix.C), List.of(KeyDistribution.uniform));
 
         new StoreTurns(List.of(store), workloads, 1, line -> {}).measure(1, Duration.ofMillis(1));

@@ -66,9 +66,4 @@ class CurvesTest {
         assertThat(point.getAsJsonObject("disk").get("lmdbBytes").getAsLong()).isEqualTo(23_200_000);
         assertThat(result.svg()).contains(">1M<", ">bytes per value<");
     }
-
-    @Test
-    void outputOfDuIsConvertedFromKibibytes() {
-        assertThat(DiskUse.parse("132\t.")).isEqualTo(132 * 1024);
-    }
 }

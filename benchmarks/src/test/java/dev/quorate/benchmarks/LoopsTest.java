@@ -67,7 +67,7 @@ class LoopsTest {
     @Test
     void aUserWaitsForItsAnswerBeforeTheNextOperation() throws Exception {
         Stalled target = new Stalled();
-        ClosedLoop loop = Loads.closed(target, 5, Mix.HALF, KEYS, 1);
+        ClosedLoop loop = Loads.closed(target, 5, Mix.half(), KEYS, 1);
         loop.start();
         assertThat(target.waiting).hasSize(5);
         List<Target.Completion> first = new ArrayList<>(target.waiting);
@@ -95,7 +95,7 @@ class LoopsTest {
     @Test
     void failuresAreCountedByReasonAndSlowedDown() throws Exception {
         AtomicInteger started = new AtomicInteger();
-        ClosedLoop loop = Loads.closed(answering("OVERLOADED", started), 2, Mix.READS, KEYS, 1);
+        ClosedLoop loop = Loads.closed(answering("OVERLOADED", started), 2, Mix.onlyGets(), KEYS, 1);
         loop.start();
         Awaitility.await().atMost(10, TimeUnit.SECONDS).until(() -> started.get() >= 6);
         loop.stop();
@@ -167,7 +167,7 @@ class LoopsTest {
     @Test
     void openLoopCountsTheDelayOfOperationsThatWereDueDuringAStall() throws Exception {
         Stalled target = new Stalled();
-        OpenLoop loop = new OpenLoop(target, Work.random(Mix.READS, KEYS, 1), 2000);
+        OpenLoop loop = new OpenLoop(target, Work.random(Mix.onlyGets(), KEYS, 1), 2000);
         loop.start();
         Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> target.waiting.size() >= 400);
         target.answerAll();

@@ -15,7 +15,7 @@ class MixTest {
     @Test
     void readsWhatItPrints() {
         assertThat(Mix.parse("put=5,get=90,del=5")).isEqualTo(new Mix(90, 5, 5)).hasToString("get=90,put=5,del=5");
-        assertThat(Mix.parse("get")).isEqualTo(Mix.READS);
+        assertThat(Mix.parse("get")).isEqualTo(Mix.onlyGets());
     }
 
     @ParameterizedTest

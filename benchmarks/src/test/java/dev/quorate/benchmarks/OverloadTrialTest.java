@@ -15,8 +15,8 @@ class OverloadTrialTest {
 
     @Test
     void droppedOperationsAreNoFailures() {
-        add(OverloadTrial.Phase.OVERLOAD, 100, 50, failures(OpenLoop.TOO_MANY_WAITING, 30, "OVERLOADED", 5));
-        add(OverloadTrial.Phase.OVERLOAD, 200, 50, failures(OpenLoop.TOO_MANY_WAITING, 10));
+        add(OverloadTrial.Phase.OVERLOAD, 100, 50, failures(OpenLoop.droppedReason(), 30, "OVERLOADED", 5));
+        add(OverloadTrial.Phase.OVERLOAD, 200, 50, failures(OpenLoop.droppedReason(), 10));
         OverloadTrial.Outcome outcome = new OverloadTrial.Outcome(seconds);
 
         assertThat(outcome.goodput(OverloadTrial.Phase.OVERLOAD)).isEqualTo(150);
@@ -47,7 +47,7 @@ class OverloadTrialTest {
     }
 
     private void add(OverloadTrial.Phase phase, int answered, long millis, SortedMap<String, Long> failures) {
-        Histogram response = new Histogram(Recording.DIGITS);
+        Histogram response = Recording.emptyHistogram();
         response.recordValueWithCount(TimeUnit.MILLISECONDS.toNanos(millis), answered);
         seconds.add(new OverloadSecond(
                 phase, seconds.size() + 1, 1, new Recording.Interval(response, response, failures), 1_000, 0, 0));

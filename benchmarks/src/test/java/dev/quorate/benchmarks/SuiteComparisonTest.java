@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SuiteComparisonTest {
-    private static final SuiteCase GET = new SuiteCase(SuiteCase.Subject.ONE_UNARY, Mix.READS, 100, 64);
-    private static final SuiteCase PUT = new SuiteCase(SuiteCase.Subject.ONE_UNARY, Mix.WRITES, 100, 64);
+    private static final SuiteCase GET = new SuiteCase(SuiteCase.Subject.ONE_UNARY, Mix.onlyGets(), 100, 64);
+    private static final SuiteCase PUT = new SuiteCase(SuiteCase.Subject.ONE_UNARY, Mix.onlyPuts(), 100, 64);
 
     @TempDir
     Path folder;
 
     @Test
     void printsRatiosBesideTheSavedOnes() throws Exception {
-        SuiteComparison before = SuiteComparison.read(
-                saved(summary(GET, 0.5, 20), summary(new SuiteCase(SuiteCase.Subject.ECHO, Mix.READS, 100, 64), 1, 5)));
+        SuiteComparison before = SuiteComparison.read(saved(
+                summary(GET, 0.5, 20), summary(new SuiteCase(SuiteCase.Subject.ECHO, Mix.onlyGets(), 100, 64), 1, 5)));
 
         String text = before.markdown(List.of(summary(GET, 0.6, 15), summary(PUT, 0.4, 30)));
 
