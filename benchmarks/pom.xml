@@ -51,10 +51,11 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <includes>
-            <include>dev/quorate/benchmarks/*.class</include>
+            <include>dev/quorate/benchmarks/**/*.class</include>
             <include>META-INF/LICENSE</include>
             <include>META-INF/NOTICE</include>
           </includes>
+          <excludes><exclude>dev/quorate/benchmarks/micro/**</exclude></excludes>
         </configuration>
       </plugin>
       <!-- Jars where the build and the local repository have them, nothing copied. -->
@@ -106,7 +107,8 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <includes><include>dev/quorate/benchmarks/*.java</include></includes>
+              <includes><include>dev/quorate/benchmarks/**/*.java</include></includes>
+              <excludes><exclude>dev/quorate/benchmarks/micro/**</exclude></excludes>
             </configuration>
           </plugin>
         </plugins>

@@ -1,0 +1,252 @@
+package dev.quorate.benchmarks.cluster;
+
+import static dev.quorate.benchmarks.report.Text.format;
+
+import dev.quorate.benchmarks.load.ClientAccess;
+import dev.quorate.benchmarks.load.Load;
+import dev.quorate.benchmarks.load.Loads;
+import dev.quorate.benchmarks.load.Measurement;
+import dev.quorate.benchmarks.load.ServerProcesses;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Credentials;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.dev.LocalCluster;
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A local cluster for one measurement. Its data is removed at the end, also after an interrupt. */
+public final class RunningCluster implements AutoCloseable {
+    static final String LOOPS_VARIABLE = "QUORATE_LOOPS";
+
+    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(60);
+    private static final long POLL_MILLIS = 100;
+
+    /** {@code default} has the first. */
+    private static final int FIRST_BUCKET_ID = 2;
+
+    private final ClusterFolder folder;
+    private final LocalCluster cluster;
+    private final ClusterSetup setup;
+    // A signal to kvctl does not reach the nodes.
+    private final Thread onInterrupt = new Thread(this::closeAtExit);
+    private Duration startToReady = Duration.ZERO;
+    private boolean removed;
+
+    private RunningCluster(ClusterFolder folder, LocalCluster cluster, ClusterSetup setup) {
+        this.folder = folder;
+        this.cluster = cluster;
+        this.setup = setup;
+    }
+
+    /** Writes the files; {@link #startEmpty} starts the nodes. */
+    static RunningCluster prepare(
+            ClusterFolder folder,
+            LocalCluster.Shape size,
+            ClusterShape shape,
+            Map<String, String> overrides,
+            Path launcher,
+            Consumer<String> progress)
+            throws IOException {
+        if (folder.read().isPresent()) {
+            throw CommandFailure.precondition(
+                    "there is already a cluster in " + folder.root() + ": another measurement runs, or one was killed",
+                    "if none runs, remove it: kvctl dev down --wipe --dir " + folder.root());
+        }
+        ClusterSetup setup = new ClusterSetup(folder, shape);
+        setup.writeAuthority();
+        LocalCluster created = LocalCluster.create(folder, size, launcher, progress);
+        // Nodes behind the proxy are there to be broken, and only detached ones have a disk that can be made slow.
+        RunningCluster prepared = new RunningCluster(folder, size.proxied() ? created : created.attached(), setup);
+        prepared.cluster.override(LOOPS_VARIABLE, Integer.toString(shape.loops()));
+        overrides.forEach(prepared.cluster::override);
+        Runtime.getRuntime().addShutdownHook(prepared.onInterrupt);
+        return prepared;
+    }
+
+    /** Starts the nodes without any data that they had, and gives the cluster its shape. A failure removes the cluster. */
+    void startEmpty() throws IOException, InterruptedException {
+        try {
+            synchronized (this) {
+                if (removed) {
+                    return;
+                }
+                for (ClusterFile.Node node : nodes()) {
+                    cluster.wipe(node);
+                }
+                startToReady = cluster.start(nodes(), START_PATIENCE);
+            }
+            setup.complete(nodes().get(0));
+        } catch (IOException | InterruptedException | CommandFailure e) {
+            remove();
+            throw e;
+        }
+    }
+
+    /** The level and the loops are those that the nodes report. Releases that have neither report 0. */
+    ClusterShape shape() {
+        int loops = (int) metrics().sum("loops") / nodes().size();
+        return new ClusterShape(
+                Math.max(Feature.FIRST_LEVEL, ring().getLevel()), Files.exists(folder.token()), Math.max(1, loops));
+    }
+
+    /** The highest level that the build of the nodes supports. */
+    int latestLevel() {
+        return Math.max(Feature.FIRST_LEVEL, ring().getMembers(0).getLevel());
+    }
+
+    private GetClusterResponse ring() {
+        return ClusterConnection.readOnce(asAdmin(nodes().get(0).adminAddress()), ANSWER_PATIENCE, Stubs::getCluster);
+    }
+
+    /** Runs a command of kvctl that must succeed. */
+    public void administer(String... arguments) throws InterruptedException {
+        setup.kvctl(nodes().get(0), arguments);
+    }
+
+    /** The JSON of {@code kvctl cluster status}, which waits a second for each node. Empty if the first node does not answer. */
+    public String status() {
+        return setup.once(nodes().get(0), Duration.ofSeconds(1), "cluster", "status", "-o", "json")
+                .out();
+    }
+
+    public Endpoint asAdmin(String address) {
+        return Endpoint.parse(address).with(Credentials.of(folder));
+    }
+
+    public ClientAccess access() {
+        return ClientAccess.of(addresses(), folder);
+    }
+
+    public ClusterFolder folder() {
+        return folder;
+    }
+
+    public LocalCluster cluster() {
+        return cluster;
+    }
+
+    public List<ClusterFile.Node> nodes() {
+        return cluster.file().nodes();
+    }
+
+    public NodeMetrics metrics() {
+        return NodeMetrics.of(nodes().stream()
+                .filter(ClusterFile.Node::alive)
+                .map(node -> asAdmin(node.adminAddress()))
+                .toList());
+    }
+
+    /** Runs the load, with the processor time of these nodes. */
+    public Measurement measure(Load load, Duration duration) throws InterruptedException {
+        return Loads.measured(load, processes(), duration);
+    }
+
+    /**
+     * Adds buckets to the files of all nodes, once and before they start.
+     *
+     * @param buckets the settings of each without its id, such as {@code name: carts}
+     */
+    public void addBuckets(List<String> buckets) throws IOException {
+        StringBuilder yaml = new StringBuilder("buckets:\n");
+        for (int i = 0; i < buckets.size(); i++) {
+            yaml.append(format("  - {%s, id: %d}\n", buckets.get(i), FIRST_BUCKET_ID + i));
+        }
+        for (ClusterFile.Node node : nodes()) {
+            Files.writeString(folder.configuration(node), yaml, StandardOpenOption.APPEND);
+        }
+    }
+
+    public Duration startToReady() {
+        return startToReady;
+    }
+
+    public List<String> addresses() {
+        return nodes().stream().map(ClusterFile.Node::clientAddress).toList();
+    }
+
+    public ServerProcesses processes() {
+        return new ServerProcesses(nodes().stream()
+                .map(ClusterFile.Node::process)
+                .filter(Objects::nonNull)
+                .map(ProcessIdentity::pid)
+                .toList());
+    }
+
+    /** Where a node keeps its log and LMDB. */
+    public Path data(ClusterFile.Node node) {
+        return folder.data(node);
+    }
+
+    /** Waits until all full memory tables are in LMDB, so that earlier writes do not affect a measurement. */
+    public void awaitFlush() throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + FLUSH_PATIENCE.toNanos();
+        while (metrics().sum("storage_frozen_tables") > 0) {
+            if (System.nanoTime() > giveUpAtNanos) {
+                throw new CommandFailure(
+                        ExitCode.DEADLINE,
+                        "memory tables are not in LMDB after " + FLUSH_PATIENCE.toSeconds() + " s",
+                        "check the speed of the disk");
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Stops the nodes cleanly, so that LMDB holds all data. The data stays until this is closed. */
+    public void stop() throws IOException, InterruptedException {
+        awaitFlush();
+        synchronized (this) {
+            if (!removed) {
+                cluster.stopAll();
+            }
+        }
+    }
+
+    /** Starts the nodes that do not run, unless an interrupt has removed the cluster. */
+    public synchronized void startAgain() throws IOException, InterruptedException {
+        if (!removed) {
+            cluster.startAll(START_PATIENCE);
+        }
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        remove();
+    }
+
+    private void closeAtExit() {
+        try {
+            remove();
+        } catch (IOException | InterruptedException | CommandFailure e) {
+            throw new IllegalStateException("cannot stop the cluster in " + folder.root(), e);
+        }
+    }
+
+    /** Once: at an interrupt, the measurement and the end of the process both come here. */
+    private synchronized void remove() throws IOException, InterruptedException {
+        if (removed) {
+            return;
+        }
+        cluster.stopAll();
+
+        folder.wipe(cluster.file());
+        removed = true;
+    }
+}

@@ -1,0 +1,122 @@
+package dev.quorate.benchmarks.compare;
+
+import static dev.quorate.benchmarks.report.Text.format;
+import static dev.quorate.cli.terminal.CommandFailure.require;
+
+import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.cluster.OwnNodesCommand;
+import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.load.KeyDistribution;
+import dev.quorate.benchmarks.load.LoadOptions;
+import dev.quorate.benchmarks.load.Measurement;
+import dev.quorate.benchmarks.load.Ratio;
+import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.UnaryTarget;
+import dev.quorate.benchmarks.report.Spread;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.proto.kv.v1.ReadOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** One workload of {@link BenchCompareCommand} with Cassandra alone, and with unary calls beside the SDK. */
+@Command(
+        name = "cassandra",
+        description = "Compare three nodes with three of Cassandra at QUORUM.",
+        footer = {
+            "",
+            "Half reads and half writes of 100 B, 64 in flight. Cassandra has its defaults, so it answers before its log is synced;"
+                    + " Quorate does not. Both run without TLS. Cassandra is paused during Quorate's turns. It needs Linux, Java 17 and 10 GB of memory.",
+            "",
+            "Start it in a checkout, with the script that fetches Cassandra:",
+            "  benchmarks/cassandra/compare"
+        })
+public final class BenchCassandraCommand extends OwnNodesCommand {
+    private static final long KEYS = 100_000;
+    private static final int VALUE_SIZE = 100;
+    private static final int IN_FLIGHT = 64;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "NUMBER",
+            description = "Measured turns of each store. Default: ${DEFAULT-VALUE}.")
+    private int rounds = 5;
+
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Length of a turn. Default: 5s.")
+    private Duration duration = Duration.ofSeconds(5);
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "DURATION",
+            description = "Load on each store before the first turn. Default: 3m.")
+    private Duration warmUp = Duration.ofMinutes(3);
+
+    @Option(
+            names = "--cassandra-heap",
+            paramLabel = "SIZE",
+            description = "Heap of each Cassandra node. Default: ${DEFAULT-VALUE}.")
+    private String cassandraHeap = "2g";
+
+    @Override
+    protected ExitCode run() throws Exception {
+        require(rounds >= 1, "--rounds must be at least 1");
+        byte[] value = LoadOptions.value(VALUE_SIZE);
+        Path folder = directory("cassandra");
+        try (CassandraCluster cassandra = new CassandraCluster(
+                        folder.resolve("theirs"), terminal().environment(), cassandraHeap);
+                RunningCluster quorate = start(folder.resolve("ours"), OtherStore.NODES, shape().withTls(false));
+                Target sdk = pipeline(quorate, VALUE_SIZE, true);
+                Target unary = UnaryTarget.plain(
+                        quorate.access(), options().timeout(), value, ReadOptions.getDefaultInstance())) {
+            say("starting Cassandra");
+            cassandra.start();
+            Contender theirs = cassandra.connect(key -> value);
+            try {
+                return compare(
+                        theirs,
+                        new Contender("Quorate, Java SDK", StoreSetting.QUORATE, sdk, quorate.processes()),
+                        new Contender("Quorate, unary calls", StoreSetting.QUORATE, unary, quorate.processes()));
+            } finally {
+                theirs.target().close();
+            }
+        }
+    }
+
+    private ExitCode compare(Contender theirs, Contender sdk, Contender unary)
+            throws IOException, InterruptedException {
+        Workload.DataSet data = new Workload.DataSet(KEYS, List.of(VALUE_SIZE));
+        List<Workload> workload = data.workloads(List.of(Workload.YcsbMix.A), List.of(KeyDistribution.uniform));
+        // Cassandra warms up last, since its compilers would slow the others' warm-up.
+        StoreTurns turns = new StoreTurns(List.of(sdk, unary, theirs), workload, IN_FLIGHT, this::say);
+        turns.prepare(data.keys(), warmUp);
+        turns.measure(rounds, duration);
+        List<Contender> all = List.of(theirs, sdk, unary);
+        JsonObject json = document();
+        json.add("stores", Json.array(all, Contender::json));
+        return report(json, text(all, theirs.measurements()));
+    }
+
+    private static String text(List<Contender> all, List<Measurement> theirs) {
+        StringBuilder text = new StringBuilder(
+                "|Store|Operations/s|To Cassandra|p99 ms|Cassandra's to it|Nodes' CPU us|Memory GB|Failed|\n"
+                        + "|---".repeat(8) + "|\n");
+        for (Contender each : all) {
+            List<Measurement> turns = each.measurements();
+            text.append(format(
+                    "|%s|%,.0f|%s|%.1f|%s|%.0f|%.2f|%d|\n",
+                    each.name(),
+                    Spread.median(turns, Measurement::throughput),
+                    Ratio.byTurns(turns, theirs, Measurement::throughput).text(),
+                    Spread.median(turns, Measurement::p99Micros) / 1000,
+                    Ratio.byTurns(theirs, turns, Measurement::p99Micros).text(),
+                    Spread.median(turns, Measurement::serverCpuMicros),
+                    each.servers().residentBytes() / 1e9,
+                    turns.stream().mapToLong(Measurement::failed).sum()));
+        }
+        return text.toString();
+    }
+}

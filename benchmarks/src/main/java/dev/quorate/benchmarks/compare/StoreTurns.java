@@ -1,0 +1,155 @@
+package dev.quorate.benchmarks.compare;
+
+import dev.quorate.benchmarks.load.Load;
+import dev.quorate.benchmarks.load.Loads;
+import dev.quorate.benchmarks.load.Measurement;
+import dev.quorate.benchmarks.load.Recording;
+import dev.quorate.benchmarks.load.ServerProcesses;
+import dev.quorate.benchmarks.load.Target;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Puts the same workloads on several stores in short turns, so that all meet the same machine, and one store at a time has its processors. */
+record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFlight, Consumer<String> progress) {
+    private static final long KEYS_AT_ONCE = 10_000;
+    private static final int WARM_UP_PASSES = 2;
+    /** Of a native store, only the client has to be compiled. */
+    private static final int NATIVE_WARM_UP_DIVISOR = 10;
+
+    private static final Duration SETTLE = Duration.ofMillis(200);
+    private static final Duration SETTLE_AFTER_A_PAUSE = Duration.ofSeconds(1);
+
+    /** Nodes are idle when they use at most a tenth of one core for this long. */
+    private static final Duration IDLE_WINDOW = Duration.ofMillis(100);
+
+    /** Fills each store, and runs every workload on it. Contenders that share nodes on a JVM also share their warm-up. */
+    void prepare(long keys, Duration warmUp) throws InterruptedException {
+        Set<ServerProcesses> filled = new HashSet<>();
+        for (Contender each : contenders) {
+            if (filled.add(each.servers())) {
+                progress.accept("writing " + keys + " keys to " + each.name());
+                fill(each.target(), keys);
+            }
+            progress.accept("warming up " + each.name());
+            long sharing = contenders.stream()
+                    .filter(other -> other.servers().equals(each.servers()))
+                    .count();
+            warmUp(each, warmUp.dividedBy(each.setting().runsOnJvm() ? sharing : NATIVE_WARM_UP_DIVISOR));
+        }
+    }
+
+    private static void fill(Target target, long keys) throws InterruptedException {
+        Loads.awaitAnswer(target);
+        for (long first = 0; first < keys; first += KEYS_AT_ONCE) {
+            long endExclusive = Math.min(keys, first + KEYS_AT_ONCE);
+            // A cold store may miss some deadlines, so only a second failure ends the run.
+            if (!Loads.once(Target.Operation.PUT, target, first, endExclusive).isEmpty()) {
+                Loads.fill(target, first, endExclusive);
+            }
+        }
+    }
+
+    private void warmUp(Contender each, Duration duration) throws InterruptedException {
+        Duration pass = duration.dividedBy(WARM_UP_PASSES);
+        for (int number = 1; number <= WARM_UP_PASSES; number++) {
+            for (Workload workload : workloads) {
+                Loads.measured(
+                        load(each, workload, -number), each.servers(), Duration.ZERO, pass.dividedBy(workloads.size()));
+            }
+            // Under load, compilers fall behind.
+            awaitIdle(each, pass.dividedBy(4));
+        }
+    }
+
+    /** Adds to the turns of each contender, so that equal positions hold the same workload and round. */
+    void measure(int rounds, Duration duration) throws InterruptedException {
+        List<Contender> order = new ArrayList<>(contenders);
+        Random random = new Random(1);
+        signal(contenders, "-STOP");
+        for (int round = 1; round <= rounds; round++) {
+            progress.accept("round " + round + "/" + rounds);
+            for (Workload workload : workloads) {
+                Collections.shuffle(order, random);
+                long seed = random.nextLong();
+                for (Contender each : order) {
+                    each.turns().add(turn(each, workload, seed, duration));
+                }
+            }
+        }
+        signal(contenders, "-CONT");
+    }
+
+    private Contender.Turn turn(Contender each, Workload workload, long seed, Duration duration)
+            throws InterruptedException {
+        ServerProcesses servers = each.servers();
+        Load load = load(each, workload, seed);
+        signal(List.of(each), "-CONT");
+        load.start();
+        Thread.sleep((each.setting().pausedBetweenTurns() ? SETTLE_AFTER_A_PAUSE : SETTLE).toMillis());
+        long othersBefore = othersCpuMicros(servers);
+        Recording.Interval before = load.recording().take();
+        Measurement measured = Measurement.take(load, servers, duration);
+        long others = othersCpuMicros(servers) - othersBefore;
+        load.stop();
+        // A timeout is longer than a turn, so it would never count without this.
+        for (Recording.Interval outside : List.of(before, load.recording().take())) {
+            outside.failures().forEach((reason, count) -> measured.failures().merge(reason, count, Long::sum));
+        }
+        signal(List.of(each), "-STOP");
+        long residentBytes = servers.residentBytes();
+        long cpuAtEnd = servers.cpuMicros();
+        awaitIdle(each, duration.multipliedBy(2));
+        return new Contender.Turn(workload.name(), measured, residentBytes, servers.cpuMicros() - cpuAtEnd, others);
+    }
+
+    private Load load(Contender each, Workload workload, long seed) {
+        return Loads.closed(each.target(), inFlight, workload.mix(), workload.keys(), seed);
+    }
+
+    private long othersCpuMicros(ServerProcesses own) {
+        return contenders.stream()
+                .map(Contender::servers)
+                .distinct()
+                .filter(servers -> !servers.equals(own))
+                .mapToLong(ServerProcesses::cpuMicros)
+                .sum();
+    }
+
+    private static void awaitIdle(Contender each, Duration patience) throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        while (System.nanoTime() < giveUpAtNanos) {
+            long before = each.servers().cpuMicros();
+            Thread.sleep(IDLE_WINDOW.toMillis());
+            long usedMicros = each.servers().cpuMicros() - before;
+            if (usedMicros <= TimeUnit.MICROSECONDS.convert(IDLE_WINDOW) / 10 && !hasForked(each)) {
+                return;
+            }
+        }
+    }
+
+    /** Valkey rewrites its append-only file in a child process. */
+    private static boolean hasForked(Contender each) {
+        return !each.setting().runsOnJvm()
+                && each.servers().pids().stream()
+                        .flatMap(pid -> ProcessHandle.of(pid).stream())
+                        .flatMap(ProcessHandle::children)
+                        .findAny()
+                        .isPresent();
+    }
+
+    /** Signals those of these stores that are paused between their turns. */
+    private static void signal(List<Contender> stores, String option) throws InterruptedException {
+        for (Contender each : stores) {
+            if (each.setting().pausedBetweenTurns()) {
+                OtherStore.signal(each.servers(), option);
+            }
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package dev.quorate.benchmarks.compare;
+
+import dev.quorate.benchmarks.load.Target;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.util.KeyValue;
+
+/**
+ * The primary of Valkey, through Jedis. A write succeeds when {@code WAITAOF 1 1}, sent in the same round trip, confirms that the primary and a replica have
+ * synced it. Jedis blocks, so each connection has a thread, which also runs its completions.
+ */
+final class ValkeyTarget implements Target {
+    /** No closed loop has more users. */
+    private static final int MOST_WAITING = 10_000;
+
+    @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
+    private record Request(Operation operation, byte[] key, Completion completion) {}
+
+    private final InetSocketAddress primary;
+    private final Duration timeout;
+    private final UnaryOperator<byte[]> values;
+    private final boolean batched;
+    private final BlockingQueue<Request> writes = new LinkedBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Request> reads;
+    private final List<Sender> senders = new ArrayList<>();
+
+    private ValkeyTarget(InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values, boolean batched) {
+        this.primary = primary;
+        this.timeout = timeout;
+        this.values = values;
+        this.batched = batched;
+        this.reads = batched ? new LinkedBlockingQueue<>(MOST_WAITING) : writes;
+    }
+
+    /** A connection for each operation in flight, as in a program whose threads share a pool. */
+    static ValkeyTarget pooled(
+            InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values, int connections) {
+        ValkeyTarget target = new ValkeyTarget(primary, timeout, values, false);
+        Collections.nCopies(connections, target.writes).forEach(target::addSender);
+        return target;
+    }
+
+    /** Sends all waiting operations as one pipeline, with one WAITAOF. That blocks its connection, so reads have another. */
+    static ValkeyTarget batched(InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values) {
+        ValkeyTarget target = new ValkeyTarget(primary, timeout, values, true);
+        List.of(target.reads, target.writes).forEach(target::addSender);
+        return target;
+    }
+
+    static Jedis connect(InetSocketAddress address, Duration timeout) {
+        return new Jedis(address.getAddress().getHostAddress(), address.getPort(), (int)
+                Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+    }
+
+    private void addSender(BlockingQueue<Request> queue) {
+        Sender sender = new Sender(queue);
+        senders.add(sender);
+        sender.setDaemon(true);
+        sender.start();
+    }
+
+    @Override
+    public void start(Operation operation, byte[] key, Completion completion) {
+        Request request = new Request(operation, key, completion);
+        // A user stays on its thread. A change of thread for each operation would be a cost that no program with Jedis
+        // has.
+        if (!batched && Thread.currentThread() instanceof Sender sender && sender.next.isEmpty()) {
+            sender.next.add(request);
+        } else if (!(operation == Operation.GET ? reads : writes).offer(request)) {
+            completion.completed("CLIENT_FULL");
+        }
+    }
+
+    @Override
+    public void close() {
+        senders.forEach(Thread::interrupt);
+    }
+
+    /** One connection. Only its own thread uses its fields. */
+    private final class Sender extends Thread {
+        private final BlockingQueue<Request> queue;
+        private final List<Request> next = new ArrayList<>();
+        private @Nullable Jedis jedis;
+
+        Sender(BlockingQueue<Request> queue) {
+            super("bench-valkey");
+            this.queue = queue;
+        }
+
+        @Override
+        public void run() {
+            try {
+                while (!isInterrupted()) {
+                    List<Request> requests = take();
+                    List<@Nullable String> failures = exchange(requests);
+                    for (int i = 0; i < requests.size(); i++) {
+                        requests.get(i).completion.completed(failures.get(i));
+                    }
+                }
+            } catch (InterruptedException closed) {
+                interrupt();
+            } finally {
+                disconnect();
+            }
+        }
+
+        private List<Request> take() throws InterruptedException {
+            if (next.isEmpty()) {
+                next.add(queue.take());
+            }
+            if (batched) {
+                queue.drainTo(next);
+            }
+            List<Request> requests = List.copyOf(next);
+            next.clear();
+            return requests;
+        }
+
+        /** Returns the failure of each request, or null for it. The requests are all reads or all writes. */
+        private List<@Nullable String> exchange(List<Request> requests) {
+            try {
+                if (jedis == null) {
+                    // Longer than that of WAITAOF, whose answer says more than a timeout of the socket.
+                    jedis = connect(primary, timeout.plusSeconds(30));
+                }
+                Pipeline pipeline = jedis.pipelined();
+                List<Response<?>> answers = new ArrayList<>(requests.size());
+                requests.forEach(request -> answers.add(send(pipeline, request)));
+                Response<KeyValue<Long, Long>> synced =
+                        requests.get(0).operation == Operation.GET ? null : askForSync(pipeline);
+                pipeline.sync();
+                boolean durable = synced == null
+                        || (synced.get().getKey() >= 1 && synced.get().getValue() >= 1);
+                List<@Nullable String> failures = new ArrayList<>(requests.size());
+                answers.forEach(
+                        answer -> failures.add(answer.get() == null ? "MISSING" : durable ? null : "NOT_SYNCED"));
+                return failures;
+            } catch (JedisException failure) {
+                disconnect();
+                return Collections.nCopies(requests.size(), failure.getClass().getSimpleName());
+            }
+        }
+
+        private Response<KeyValue<Long, Long>> askForSync(Pipeline pipeline) {
+            if (batched) {
+                // Without other writers, WAITAOF alone takes up to a second. After WAIT, it asks replicas that already
+                // have the writes.
+                pipeline.waitReplicas(1, timeout.toMillis());
+            }
+            return pipeline.waitAOF(1, 1, timeout.toMillis());
+        }
+
+        private Response<?> send(Pipeline pipeline, Request request) {
+            byte[] key = request.key;
+            return switch (request.operation) {
+                case GET -> pipeline.get(key);
+                case PUT -> pipeline.set(key, values.apply(key));
+                case DELETE -> pipeline.del(key);
+            };
+        }
+
+        private void disconnect() {
+            try {
+                if (jedis != null) {
+                    jedis.close();
+                }
+            } catch (JedisException broken) {
+                // It could not flush, and has closed its socket nevertheless.
+            }
+            jedis = null;
+        }
+    }
+}

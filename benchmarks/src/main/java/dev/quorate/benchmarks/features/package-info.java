@@ -1,0 +1,5 @@
+/** Measures what a feature costs: TLS, the bucket types, change feeds and compression. */
+@NullMarked
+package dev.quorate.benchmarks.features;
+
+import org.jspecify.annotations.NullMarked;

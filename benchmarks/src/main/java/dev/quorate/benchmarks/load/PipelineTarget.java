@@ -1,0 +1,122 @@
+package dev.quorate.benchmarks.load;
+
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.Transport;
+import dev.quorate.sdk.Versioned;
+import dev.quorate.sdk.WriteOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Nodes, through the Java SDK as applications use it: requests go to owners, in a pipeline, and writes carry the context of the last one. */
+public final class PipelineTarget implements Target {
+    /** Below this, the client refuses nothing itself, so that every refusal comes from a node. */
+    private static final int MOST_IN_FLIGHT = 1 << 16;
+
+    private final QuorateClient client;
+    private final Bucket<byte[]> bucket;
+    private final UnaryOperator<byte[]> values;
+    private final boolean missingIsFailure;
+    private final ReadOptions reads;
+    private final WriteOptions writes;
+    private WriteCall writeCall = WriteCall.put;
+
+    public static int mostInFlight() {
+        return MOST_IN_FLIGHT;
+    }
+
+    /** For the default bucket, with its R and W. */
+    public static PipelineTarget plain(ClientAccess nodes, Duration timeout, byte[] value, boolean missingIsFailure) {
+        return new PipelineTarget(
+                nodes.sdk(),
+                timeout,
+                "default",
+                key -> value,
+                missingIsFailure,
+                ReadOptions.DEFAULT,
+                WriteOptions.DEFAULT);
+    }
+
+    /** @param values the value for a key; called for every put, so it has to be fast */
+    public PipelineTarget(
+            QuorateClient.Builder cluster,
+            Duration timeout,
+            String bucketName,
+            UnaryOperator<byte[]> values,
+            boolean missingIsFailure,
+            ReadOptions reads,
+            WriteOptions writes) {
+        client = cluster.requestTimeout(bounded(timeout))
+                .transport(Transport.PIPELINE)
+                .maxInFlight(MOST_IN_FLIGHT)
+                .maxInFlightBytes(Integer.MAX_VALUE)
+                .build();
+        // Values never change here. With a copy of each, the generator would spend an overload collecting garbage.
+        bucket = client.bucket(bucketName, Codec.of(value -> value, bytes -> bytes));
+        this.values = values;
+        this.missingIsFailure = missingIsFailure;
+        this.reads = reads;
+        this.writes = writes;
+    }
+
+    /** kvctl takes longer timeouts than the SDK does. */
+    public static Duration bounded(Duration timeout) {
+        return timeout.compareTo(QuorateClient.LONGEST_TIMEOUT) > 0 ? QuorateClient.LONGEST_TIMEOUT : timeout;
+    }
+
+    /** Call it before the first operation. */
+    public PipelineTarget writing(WriteCall call) {
+        writeCall = call;
+        return this;
+    }
+
+    @Override
+    public void start(Operation operation, byte[] key, Completion completion) {
+        CompletableFuture<?> answer = switch (operation) {
+            case GET -> bucket.getAsync(key, reads);
+            case PUT -> write(key);
+            case DELETE -> bucket.deleteAsync(key, writes);
+        };
+        boolean mustBePresent = missingIsFailure && operation == Operation.GET;
+        CompletableFuture<Void> counted = answer.handle((found, failure) -> {
+            completion.completed(failure == null ? problem(found, mustBePresent) : reason(failure));
+            return null;
+        });
+        if (counted.isCompletedExceptionally()) {
+            throw new IllegalStateException("counting an answer failed");
+        }
+    }
+
+    private CompletableFuture<?> write(byte[] key) {
+        return switch (writeCall) {
+            case put -> bucket.putAsync(key, values.apply(key), writes);
+            case increment -> bucket.incrementAsync(key, 1, writes);
+            case add -> bucket.updateSetAsync(key, List.of(values.apply(key)), List.of(), writes);
+        };
+    }
+
+    private static @Nullable String problem(Object answer, boolean mustBePresent) {
+        return mustBePresent && answer instanceof Versioned<?> found && !found.isPresent() ? "MISSING" : null;
+    }
+
+    public static String reason(Throwable failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        if (failure instanceof QuorateException known) {
+            return known.reason().name();
+        }
+        return cause instanceof QuorateException known
+                ? known.reason().name()
+                : failure.getClass().getSimpleName();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.quorate.benchmarks.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.benchmarks.cluster.Programs;
+import dev.quorate.benchmarks.load.Loads;
+import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Target.Operation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Against a real Valkey: an operation counts only if it did what the comparison says. */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class ValkeyTargetTest {
+    private static final String PROGRAM = "valkey-server";
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void countsMissingKeysAndWritesThatNoReplicaHas(boolean batched, @TempDir Path folder) throws Exception {
+        assumeTrue(Programs.output(folder, PROGRAM, "--version").isPresent(), "needs " + PROGRAM);
+        try (ValkeyCluster valkey = new ValkeyCluster(folder.resolve("valkey"), PROGRAM)) {
+            valkey.start();
+            try (Target patient = connect(valkey, batched, Duration.ofMinutes(1));
+                    Target hasty = connect(valkey, batched, Duration.ofMillis(50))) {
+                assertThat(Loads.once(Operation.PUT, patient, 0, 300)).isEmpty();
+                assertThat(Loads.once(Operation.GET, patient, 0, 307)).isEqualTo(Map.of("MISSING", 7L));
+
+                kill(valkey, 3);
+                assertThat(Loads.once(Operation.PUT, patient, 0, 4)).isEmpty();
+                kill(valkey, 2);
+                assertThat(Loads.once(Operation.PUT, hasty, 0, 4)).isEqualTo(Map.of("NOT_SYNCED", 4L));
+                kill(valkey, 1);
+                assertThat(Loads.once(Operation.GET, patient, 0, 4)).isEqualTo(Map.of("JedisConnectionException", 4L));
+            }
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    /** At a second for each batch, as with WAITAOF alone, this would exceed the time limit of the class. */
+    @Test
+    void aBatchNeedsNoOtherWriterToBeConfirmed(@TempDir Path folder) throws Exception {
+        assumeTrue(Programs.output(folder, PROGRAM, "--version").isPresent(), "needs " + PROGRAM);
+        try (ValkeyCluster valkey = new ValkeyCluster(folder.resolve("valkey"), PROGRAM)) {
+            valkey.start();
+            try (Target target = connect(valkey, true, Duration.ofMinutes(1))) {
+                for (int key = 0; key < 400; key++) {
+                    assertThat(Loads.once(Operation.PUT, target, key, key + 1)).isEmpty();
+                }
+            }
+        }
+    }
+
+    private static Target connect(ValkeyCluster valkey, boolean batched, Duration timeout) {
+        return batched
+                ? ValkeyTarget.batched(valkey.address(1), timeout, key -> key)
+                : ValkeyTarget.pooled(valkey.address(1), timeout, key -> key, 8);
+    }
+
+    private static void kill(ValkeyCluster valkey, int node) {
+        ProcessHandle process =
+                ProcessHandle.of(valkey.processes().pids().get(node - 1)).orElseThrow();
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+}
