@@ -14,7 +14,7 @@ import dev.quorate.core.version.VersionedObject;
 public final class AnswerSize {
 
     /** Version, time and framing of one sibling. */
-    static final int SIBLING_BYTES = 96;
+    private static final int SIBLING_BYTES = 96;
 
     private final ReplicationConfig config;
     private final ValueCompression compression;
@@ -30,6 +30,11 @@ public final class AnswerSize {
      */
     boolean surelyFits(int values) {
         return (long) values * (SIBLING_BYTES + config.maxRecordBytes()) <= config.maxAnswerBytes();
+    }
+
+    /** What so many siblings take of an answer besides their values. */
+    static long overheadBytes(int siblings) {
+        return (long) siblings * SIBLING_BYTES;
     }
 
     /** Whether one answer can carry all of its values. */

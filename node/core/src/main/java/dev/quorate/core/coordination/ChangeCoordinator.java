@@ -12,6 +12,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.CursorToken;
@@ -34,7 +35,8 @@ public final class ChangeCoordinator {
     // Used by all rounds.
     final LocalReplica local;
     final ClientGate gate;
-    final ReadCoordinator reads;
+    final QuorumSizes quorums;
+    final Capacity capacity;
     final RegisterCoordinator registers;
     final Metrics.Counter eventReads;
 
@@ -47,11 +49,18 @@ public final class ChangeCoordinator {
     private int calls;
     private boolean stopping;
 
-    ChangeCoordinator(ClientGate gate, ReadCoordinator reads, RegisterCoordinator registers, CursorToken tokens) {
-        this.local = reads.local;
+    ChangeCoordinator(
+            LocalReplica local,
+            ClientGate gate,
+            QuorumSizes quorums,
+            Capacity capacity,
+            RegisterCoordinator registers,
+            CursorToken tokens) {
+        this.local = local;
         this.node = local.node();
         this.gate = gate;
-        this.reads = reads;
+        this.quorums = quorums;
+        this.capacity = capacity;
         this.registers = registers;
         this.tokens = tokens;
         Metrics metrics = node.metrics();

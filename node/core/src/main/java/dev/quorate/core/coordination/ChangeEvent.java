@@ -163,7 +163,7 @@ final class ChangeEvent {
     /** Owners that have the object get it too: their answer says that it is durable. */
     private void repair(VersionedObject object, Consumer<Result<ScannedKey>> done) {
         List<NodeId> owners = local.ownership().writeOwners(key, hash);
-        WriteQuorum quorum = coordinator.reads.quorums.forRepair(
+        WriteQuorum quorum = coordinator.quorums.forRepair(
                 new GetCommand(key, required, 0, Mode.STRICT, false, 0, Consistency.QUORUM), owners);
         PeerRequest request =
                 PeerRequest.Replicate.toOwner(key, object, local.ownership().rowEpoch(hash), round.ring, false);

@@ -320,7 +320,7 @@ final class ChangeRound {
     /** Counts memory until the round ends. */
     void hold(long bytes) {
         heldBytes += bytes;
-        coordinator.reads.capacity.hold(bytes);
+        coordinator.capacity.hold(bytes);
     }
 
     private void finish(Result<RoundPage> result) {

@@ -269,7 +269,7 @@ final class ClientGate {
         }
         List<Sibling> values = local.lifetimes().shown(key, object);
         if (!PlainValues.restore(values, key, compression)) {
-            return Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", PlainValues.UNREADABLE));
+            return Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", PlainValues.unreadable()));
         }
         // No write to a set uses a context, and that of a thousand items may be too long for a token.
         Bytes context = tokens.seal(
@@ -293,7 +293,7 @@ final class ClientGate {
                         answer.number(),
                         answer.expiryMillis(),
                         answer.expiryMillis() == 0 ? 0 : timeOfAnswer()))
-                : Result.failed(Failure.of(Failure.Kind.QUORUM_NOT_MET).with("cause", PlainValues.UNREADABLE));
+                : Result.failed(Failure.of(Failure.Kind.QUORUM_NOT_MET).with("cause", PlainValues.unreadable()));
     }
 
     /** Rounded up like an expiry, so that the life that is left never exceeds the TTL. */

@@ -52,6 +52,8 @@ public final class Coordinator {
     private final ClientGate gate;
     private final ClockGate clockGate;
     private final ReplicaSide replicaSide;
+    private final Capacity capacity;
+    private final QuorumSizes quorums;
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
     private final RegisterCoordinator registers;
@@ -79,17 +81,22 @@ public final class Coordinator {
         this.ownership = local.ownership();
         this.clockGate = local.clockGate();
         this.replicaSide = replicaSide;
+        this.capacity = capacity;
         this.compression = compression;
         AnswerSize sizes = new AnswerSize(local.config(), compression);
         Fallbacks fallbacks = new Fallbacks(node.ring());
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
+        RequestLedger ledger =
+                new RequestLedger(local.keyspace(), local.rules().versions(), node.clock(), node.metrics());
+        this.quorums = new QuorumSizes(local, datacenter);
         this.ranking = new OwnerRanking(node, monitor);
         this.quietOwners = new QuietOwners(local, ranking);
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
-        this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter, ranking);
-        this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter, reads);
+        this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, quorums, ranking);
+        this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, quorums, reads, ledger);
         this.forwarder = new Forwarder(local, datacenter, ranking);
-        this.registers = new RegisterCoordinator(local, reads, compression, forwarder, ranking, writes.ledger);
+        this.registers = new RegisterCoordinator(
+                local, replicaSide.rescue(), capacity, reads, compression, forwarder, ranking, ledger);
         monitor.onTick(registers::review);
         this.scans =
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
@@ -158,7 +165,7 @@ public final class Coordinator {
 
     /** Creates the coordinator of change feeds, which reads keys as this one does. */
     public ChangeCoordinator forChanges(CursorToken tokens) {
-        return new ChangeCoordinator(gate, reads, registers, tokens);
+        return new ChangeCoordinator(local, gate, quorums, capacity, registers, tokens);
     }
 
     /** The loop that passed the request on may still know a former bucket of that name, whose keys have other hashes (rules.md C1). */

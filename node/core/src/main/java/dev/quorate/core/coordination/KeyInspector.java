@@ -130,7 +130,7 @@ final class KeyInspector {
                 inspections.add(new Inspection(
                         each,
                         owner,
-                        object != null && plain == null ? Optional.of(PlainValues.UNREADABLE) : problem,
+                        object != null && plain == null ? Optional.of(PlainValues.unreadable()) : problem,
                         plain,
                         behind,
                         answer == null ? List.of() : answer.hintedFor()));

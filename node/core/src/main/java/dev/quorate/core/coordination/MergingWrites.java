@@ -251,9 +251,7 @@ final class MergingWrites {
         // As much as the siblings of an ordinary key may take.
         long mostBytes = Math.min(
                 (long) config.maxSiblings() * config.maxRecordBytes(),
-                Math.max(
-                        config.maxRecordBytes(),
-                        config.maxAnswerBytes() - (long) mostItems * AnswerSize.SIBLING_BYTES));
+                Math.max(config.maxRecordBytes(), config.maxAnswerBytes() - AnswerSize.overheadBytes(mostItems)));
         if (set.siblingCount() <= mostItems && set.valueBytes() <= mostBytes) {
             return null;
         }

@@ -11,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Decompresses values for clients. */
 final class PlainValues {
-    static final String UNREADABLE = "a value cannot be decompressed with the dictionary of its bucket";
-
     private PlainValues() {}
+
+    /** The cause to report for a value that cannot be read. */
+    static String unreadable() {
+        return "a value cannot be decompressed with the dictionary of its bucket";
+    }
 
     /** Works in place, since most lists have nothing to decompress. Returns false if a value cannot be read. */
     static boolean restore(List<Sibling> siblings, Key key, ValueCompression compression) {

@@ -53,8 +53,9 @@ final class ReadCoordinator {
             ReplicaSide replicaSide,
             AnswerSize sizes,
             Fallbacks fallbacks,
-            LocalDatacenter datacenter,
+            QuorumSizes quorums,
             OwnerRanking ranking) {
+        this.datacenter = quorums.datacenter();
         this.ranking = ranking;
         this.sizes = sizes;
         this.local = local;
@@ -63,8 +64,7 @@ final class ReadCoordinator {
         this.replicaSide = replicaSide;
         this.repair = new ReadRepair(local, replicaSide);
         this.fallbacks = fallbacks;
-        this.datacenter = datacenter;
-        this.quorums = new QuorumSizes(local, datacenter);
+        this.quorums = quorums;
         this.hedges = new TokenBucket(local.config().hedgeBudget() == 0 ? 0 : HEDGE_BURST);
         Metrics metrics = local.node().metrics();
         this.reads = metrics.counter("reads_coordinated_total", "Reads coordinated");
@@ -91,6 +91,11 @@ final class ReadCoordinator {
     void readForRewrite(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
         reads.increment();
         new ReadAttempt(this, command, hash, timeout, false, done).begin(true);
+    }
+
+    /** These owners in the order in which a read asks them, without the unreachable ones. */
+    List<NodeId> reachableInOrder(Key key, List<NodeId> owners) {
+        return ReadTargets.reachableInOrder(view, key, owners);
     }
 
     private record OwnView(NodeContext node, LocalDatacenter datacenter, OwnerRanking ranking)

@@ -23,8 +23,10 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.RecordRescue;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.version.CausalContext;
@@ -51,6 +53,8 @@ final class RegisterCoordinator {
 
     RegisterCoordinator(
             LocalReplica local,
+            RecordRescue rescue,
+            Capacity capacity,
             ReadCoordinator reads,
             ValueCompression compression,
             Forwarder forwarder,
@@ -58,13 +62,7 @@ final class RegisterCoordinator {
             RequestLedger ledger) {
         this.local = local;
         this.node = local.node();
-        this.registers = new Registers(
-                local,
-                reads.replicaSide.rescue(),
-                reads.capacity,
-                compression,
-                ranking,
-                (key, owners) -> ReadTargets.reachableInOrder(reads.view, key, owners));
+        this.registers = new Registers(local, rescue, capacity, compression, ranking, reads::reachableInOrder);
         this.forwarder = forwarder;
         this.ranking = ranking;
         this.ledger = ledger;

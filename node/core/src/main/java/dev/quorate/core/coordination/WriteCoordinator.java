@@ -33,7 +33,6 @@ final class WriteCoordinator {
     final LocalReplica local;
     final ReplicaSide replicaSide;
     final DotMint mint;
-    final RequestLedger ledger;
     final AnswerSize sizes;
     final Fallbacks fallbacks;
     final LocalDatacenter datacenter;
@@ -45,6 +44,7 @@ final class WriteCoordinator {
     final Metrics.Counter siblingsRefused;
 
     private final NodeContext node;
+    private final RequestLedger ledger;
     private final Metrics.Counter retriesAttached;
     private final Metrics.Counter retriesDriven;
     private final Metrics.Counter retriesAnswered;
@@ -56,8 +56,9 @@ final class WriteCoordinator {
             DotMint mint,
             AnswerSize sizes,
             Fallbacks fallbacks,
-            LocalDatacenter datacenter,
-            ReadCoordinator reads) {
+            QuorumSizes quorums,
+            ReadCoordinator reads,
+            RequestLedger ledger) {
         this.conditions = new WriteCondition(local, reads);
         this.local = local;
         this.node = local.node();
@@ -65,10 +66,10 @@ final class WriteCoordinator {
         this.mint = mint;
         this.sizes = sizes;
         this.fallbacks = fallbacks;
-        this.datacenter = datacenter;
-        this.quorums = reads.quorums;
+        this.datacenter = quorums.datacenter();
+        this.quorums = quorums;
         this.fallbackTimer = new FallbackTimer(local);
-        this.ledger = new RequestLedger(local.keyspace(), local.rules().versions(), node.clock(), node.metrics());
+        this.ledger = ledger;
         Metrics metrics = node.metrics();
         this.retriesAttached = metrics.counter("retries_attached_total", "Retries that joined the first attempt");
         this.retriesDriven = metrics.counter("retries_driven_total", "Retries that replicated the write again");
