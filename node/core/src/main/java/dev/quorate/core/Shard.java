@@ -1,11 +1,11 @@
 package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropy;
-import dev.quorate.core.coordination.ChangeCoordinator;
 import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
-import dev.quorate.core.coordination.DotMint;
 import dev.quorate.core.coordination.Inspection;
+import dev.quorate.core.coordination.feed.ChangeCoordinator;
+import dev.quorate.core.coordination.write.DotMint;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.hints.HintDelivery;
 import dev.quorate.core.lifecycle.Collector;

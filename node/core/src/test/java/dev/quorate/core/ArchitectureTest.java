@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +55,19 @@ class ArchitectureTest {
             Map.entry("transfer", 7),
             Map.entry("lifecycle", 7),
             Map.entry("", 8));
+
+    private static final String COORDINATION = CORE + ".coordination";
+
+    /** The packages of the level {@code coordination}. Each may use only those before it. */
+    private static final List<String> COORDINATION_PACKAGES = List.of(
+            COORDINATION + ".quorum",
+            COORDINATION + ".request",
+            COORDINATION + ".read",
+            COORDINATION + ".write",
+            COORDINATION + ".linearizable",
+            COORDINATION + ".scan",
+            COORDINATION + ".feed",
+            COORDINATION);
 
     /** The packages of the JDK that core may use. They contain no streams, files, sockets, reflection or logging. */
     private static final Set<String> JDK_PACKAGES = Set.of(
@@ -136,12 +150,37 @@ class ArchitectureTest {
     }
 
     @Test
+    void everyPackageOfCoordinationHasAPlaceInItsOrder() {
+        assertThat(CLASSES)
+                .filteredOn(type -> feature(type).equals("coordination"))
+                .extracting(JavaClass::getPackageName)
+                .hasSameElementsAs(COORDINATION_PACKAGES);
+    }
+
+    @Test
+    void packagesOfCoordinationUseOnlyThoseBeforeThem() {
+        for (String name : COORDINATION_PACKAGES) {
+            int place = COORDINATION_PACKAGES.indexOf(name);
+            noClasses()
+                    .that()
+                    .resideInAPackage(name)
+                    .should()
+                    .dependOnClassesThat(describe(
+                            "are in a later package of coordination",
+                            type -> COORDINATION_PACKAGES.indexOf(
+                                            type.getBaseComponentType().getPackageName())
+                                    > place))
+                    .check(CLASSES);
+        }
+    }
+
+    @Test
     void whatBelongsToKeysKnowsNeitherGossipNorVoters() {
         noClasses()
                 .that()
                 .resideInAnyPackage(
                         "..consensus",
-                        "..coordination",
+                        "..coordination..",
                         "..hints",
                         "..antientropy",
                         "..link",
@@ -197,6 +236,9 @@ class ArchitectureTest {
 
     private static String feature(JavaClass type) {
         String name = type.getPackageName();
+        if (name.startsWith(COORDINATION + ".")) {
+            return "coordination";
+        }
         return name.equals(CORE) ? "" : name.substring(CORE.length() + 1);
     }
 }

@@ -1,5 +1,20 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.coordination.feed.ChangeCoordinator;
+import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
+import dev.quorate.core.coordination.quorum.AnswerSize;
+import dev.quorate.core.coordination.quorum.Fallbacks;
+import dev.quorate.core.coordination.quorum.LocalDatacenter;
+import dev.quorate.core.coordination.quorum.QuorumSizes;
+import dev.quorate.core.coordination.read.ReadCoordinator;
+import dev.quorate.core.coordination.request.ClientGate;
+import dev.quorate.core.coordination.request.Forwarder;
+import dev.quorate.core.coordination.request.QuietOwners;
+import dev.quorate.core.coordination.scan.ScanCoordinator;
+import dev.quorate.core.coordination.write.DotMint;
+import dev.quorate.core.coordination.write.RequestLedger;
+import dev.quorate.core.coordination.write.Touch;
+import dev.quorate.core.coordination.write.WriteCoordinator;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Bytes;

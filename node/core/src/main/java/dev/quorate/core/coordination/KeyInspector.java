@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.coordination.Coordinator.Placement;
+import dev.quorate.core.coordination.request.PlainValues;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;

@@ -1,4 +1,10 @@
-/** A node as a coordinator of reads and writes: quorums, fallbacks, forwarding, read repair and retries. */
+/**
+ * A node as the coordinator of its clients' operations. {@link dev.quorate.core.coordination.Coordinator} takes each
+ * request, decides which node coordinates it, and hands it to the package for its kind.
+ *
+ * <p>Each of these packages uses only those named before it: {@code quorum}, {@code request}, {@code read},
+ * {@code write}, {@code linearizable}, {@code scan} and {@code feed}.
+ */
 @NullMarked
 package dev.quorate.core.coordination;
 

@@ -1,0 +1,306 @@
+package dev.quorate.core.coordination.linearizable;
+
+import dev.quorate.core.consensus.Chosen;
+import dev.quorate.core.consensus.RegisterOperation;
+import dev.quorate.core.consensus.Registers;
+import dev.quorate.core.coordination.read.ReadCoordinator;
+import dev.quorate.core.coordination.request.Forwarder;
+import dev.quorate.core.coordination.write.RequestLedger;
+import dev.quorate.core.fitness.OwnerRanking;
+import dev.quorate.core.model.Decimal;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Overwrite;
+import dev.quorate.core.operation.Report;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.RecordRescue;
+import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.RegisterState;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the operations of linearizable buckets to the first owner that can coordinate them, recognises retries there, and turns chosen states into
+ * answers. {@link Registers} decides. Confined to the event loop.
+ */
+public final class RegisterCoordinator {
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final Registers registers;
+    private final Forwarder forwarder;
+    private final OwnerRanking ranking;
+    private final RequestLedger ledger;
+
+    public RegisterCoordinator(
+            LocalReplica local,
+            RecordRescue rescue,
+            Capacity capacity,
+            ReadCoordinator reads,
+            ValueCompression compression,
+            Forwarder forwarder,
+            OwnerRanking ranking,
+            RequestLedger ledger) {
+        this.local = local;
+        this.node = local.node();
+        this.registers = new Registers(local, rescue, capacity, compression, ranking, reads::reachableInOrder);
+        this.forwarder = forwarder;
+        this.ranking = ranking;
+        this.ledger = ledger;
+    }
+
+    /** Whether the key is in a linearizable bucket. */
+    public boolean serves(Key key) {
+        return local.keyspace().typeOf(key) == BucketType.LINEARIZABLE;
+    }
+
+    public void get(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        List<NodeId> owners = local.ownership().owners(command.key(), hash);
+        if (!owners.contains(node.self()) || ranking.relief(owners, command.key()) != null) {
+            getAtFirstOwner(command, hash, timeout, done);
+            return;
+        }
+        long deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        Duration share = Duration.ofNanos(timeout.toNanos() / 2);
+        registers.tryRead(
+                new RegisterOperation.ReadValue(command.touchMillis()), command.key(), hash, share, result -> {
+                    if (result == null) {
+                        getAtFirstOwner(command, hash, node.timeUntil(deadlineNanos), done);
+                    } else {
+                        done.accept(getAnswer(result));
+                    }
+                });
+    }
+
+    private void getAtFirstOwner(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        List<NodeId> owners = local.ownership().owners(command.key(), hash);
+        forwarder.getInOrder(command, owners, timeout, (left, then) -> getHere(command, hash, left, then), done);
+    }
+
+    /** For a scan, whose keys may belong to other shards of this node. */
+    public void getForScan(Key key, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        List<NodeId> owners = local.ownership().owners(key, local.keyspace().hash(key));
+        GetCommand command = new GetCommand(key, owners.size() / 2 + 1, 0, Mode.STRICT);
+        PeerRequest request = new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW);
+        Forwarder.OwnTurn<GetAnswer> here = (left, then) -> node.ask(
+                node.self(),
+                own,
+                request,
+                left,
+                reply -> then.accept(
+                        reply instanceof PeerReply.ForwardedGet get
+                                ? get.result()
+                                : Result.failed(
+                                        Failure.of(Failure.Kind.NODE_STARTING).with("node", node.self()))));
+        forwarder.getInOrder(command, owners, timeout, here, done);
+    }
+
+    public void write(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+        List<NodeId> owners = local.ownership().owners(command.key(), hash);
+        forwarder.writeInOrder(command, owners, timeout, (left, then) -> writeHere(command, hash, left, then), done);
+    }
+
+    public void vote(PeerRequest.Vote request, KeyHash hash, Consumer<PeerReply> answer) {
+        if (serves(request.key())) {
+            registers.vote(request, hash, answer);
+        } else {
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_OWNER));
+        }
+    }
+
+    public void getHere(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        registers.submit(
+                new RegisterOperation.ReadValue(command.touchMillis()),
+                command.key(),
+                hash,
+                timeout,
+                result -> done.accept(getAnswer(result)));
+    }
+
+    /** Reads for a limping coordinator, which wants to know whether its proposal was chosen. */
+    public void lineageHere(Key key, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
+        registers.submit(
+                new RegisterOperation.ReadValue(0),
+                key,
+                hash,
+                timeout,
+                result -> answer.accept(result.match(
+                        chosen -> new PeerReply.ForwardedGet(
+                                Result.of(new GetAnswer(null, chosen.report())),
+                                chosen.state().lineage()),
+                        failure -> new PeerReply.ForwardedGet(Result.failed(failure)))));
+    }
+
+    /** See {@link Registers#review}. */
+    public void review() {
+        registers.review();
+    }
+
+    /** Applies a write once, however many attempts of it arrive (consensus.md P9). */
+    public void writeHere(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+        boolean inDoubt = local.rules().consensus().isInDoubt(command.attempt());
+        if (command.requestId().isEmpty()) {
+            submit(command, hash, RegisterState.NO_WRITER, inDoubt, timeout, done);
+            return;
+        }
+        RequestLedger.KnownWrite known = ledger.find(command, hash, local.nowSeconds());
+        if (known == null || known.wasReadBy(command)) {
+            attempt(ledger.open(command, hash), command, hash, inDoubt, timeout, done);
+        } else if (!known.isOf(command)) {
+            done.accept(Result.failed(Failure.of(Failure.Kind.REQUEST_INVALID)
+                    .with("field", "request_id")
+                    .with("cause", "another write of this key has the same request id")));
+        } else if (known.underWay()) {
+            follow(known, command, hash, timeout, done);
+        } else if (known.answer() != null) {
+            answerAgain(known, command, hash, timeout, done);
+        } else {
+            ledger.reopen(known);
+            attempt(known, command, hash, true, timeout, done);
+        }
+    }
+
+    private void attempt(
+            RequestLedger.KnownWrite entry,
+            WriteCommand command,
+            KeyHash hash,
+            boolean inDoubt,
+            Duration timeout,
+            Consumer<Result<WriteAnswer>> done) {
+        submit(command, hash, entry.fingerprint(), inDoubt, timeout, result -> {
+            if (result instanceof Result.Answered<WriteAnswer> applied) {
+                entry.minted(RegisterState.dotOf(applied.answer().version()), CausalContext.EMPTY, Overwrite.UNKNOWN);
+            } else if (!wroteNothing(result)) {
+                entry.leftInDoubt();
+            }
+            ledger.close(entry, result);
+            done.accept(result);
+        });
+    }
+
+    private static boolean wroteNothing(Result<WriteAnswer> result) {
+        return result instanceof Result.Failed<WriteAnswer> failed
+                && failed.failure().kind().nothingWritten();
+    }
+
+    /** Waits for the attempt that is under way. Its refusal holds for this one too, unless a further attempt may have gone to another node. */
+    private void follow(
+            RequestLedger.KnownWrite known,
+            WriteCommand command,
+            KeyHash hash,
+            Duration timeout,
+            Consumer<Result<WriteAnswer>> done) {
+        long deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        Result<WriteAnswer> unfinished = Result.failed(Failure.of(Failure.Kind.DEADLINE)
+                .with("node", node.self())
+                .with("cause", "an earlier attempt is still under way"));
+        CompletableFuture<Result<WriteAnswer>> first = new CompletableFuture<>();
+        DeadlineWheel.Handle timer = node.timers().after(timeout, () -> first.complete(unfinished));
+        Watched.whenComplete(first, node.loop(), (earlier, never) -> {
+            timer.cancel();
+            if (earlier != null && (earlier == unfinished || wroteNothing(earlier) && command.attempt() <= 2)) {
+                done.accept(earlier);
+            } else {
+                writeHere(command, hash, node.timeUntil(deadlineNanos), done);
+            }
+        });
+        if (!known.follow(first::complete)) {
+            first.complete(unfinished);
+        }
+    }
+
+    /** The ledger keeps no values. A retry that asks for its value gets it as long as the key still holds it. */
+    private void answerAgain(
+            RequestLedger.KnownWrite known,
+            WriteCommand command,
+            KeyHash hash,
+            Duration timeout,
+            Consumer<Result<WriteAnswer>> done) {
+        WriteAnswer first = Objects.requireNonNull(known.answer());
+        long version = RegisterState.versionIn(first.context());
+        CausalContext context = RegisterState.contextOf(command.isDelete() ? 0 : version);
+        Consumer<@Nullable VersionedObject> answer = shown -> done.accept(Result.of(
+                new WriteAnswer(context, shown, first.report(), version, first.number(), first.expiryMillis())));
+        if (!command.returnSiblings()) {
+            answer.accept(null);
+            return;
+        }
+        registers.submit(
+                new RegisterOperation.ReadValue(0),
+                command.key(),
+                hash,
+                timeout,
+                result -> answer.accept(
+                        result instanceof Result.Answered<Chosen> read
+                                        && read.answer().state().version() == version
+                                ? read.answer().state().shown()
+                                : null));
+    }
+
+    private void submit(
+            WriteCommand command,
+            KeyHash hash,
+            long writer,
+            boolean inDoubt,
+            Duration timeout,
+            Consumer<Result<WriteAnswer>> done) {
+        registers.submit(
+                new RegisterOperation.WriteValue(command, writer, inDoubt),
+                command.key(),
+                hash,
+                timeout,
+                result -> done.accept(
+                        result.match(chosen -> Result.of(writeAnswer(command, chosen)), Result::<WriteAnswer>failed)));
+    }
+
+    private static Result<GetAnswer> getAnswer(Result<Chosen> result) {
+        return result.match(
+                chosen -> Result.of(new GetAnswer(chosen.state().shown(), chosen.report(), false, chosen.timeMillis())),
+                Result::<GetAnswer>failed);
+    }
+
+    /** No write has a rival here, and the report says so in the terms of the other types. */
+    private static WriteAnswer writeAnswer(WriteCommand command, Chosen chosen) {
+        RegisterState state = chosen.state();
+        Report votes = chosen.report();
+        boolean plain =
+                !command.isConditional() && command.mutation() == null && (command.seen() == null || command.carried());
+        Report report = new Report(
+                votes.coordinator(),
+                votes.acknowledged(),
+                votes.required(),
+                votes.primaries(),
+                votes.hinted(),
+                command.isConditional() ? Contest.ALONE : Contest.UNKNOWN,
+                plain ? Overwrite.AT_ONCE : Overwrite.UNKNOWN);
+        return new WriteAnswer(
+                RegisterState.contextOf(state.presentVersion()),
+                command.returnSiblings() ? state.shown() : null,
+                report,
+                state.version(),
+                command.mutation() == null ? 0 : Decimal.parse(state.value()).orElseThrow(),
+                command.mutation() != null && state.expires() ? state.expiryMillis() : 0);
+    }
+}

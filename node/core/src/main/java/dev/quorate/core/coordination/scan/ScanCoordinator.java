@@ -1,0 +1,371 @@
+package dev.quorate.core.coordination.scan;
+
+import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
+import dev.quorate.core.coordination.quorum.LocalDatacenter;
+import dev.quorate.core.coordination.request.ClientGate;
+import dev.quorate.core.coordination.request.TypeChecks;
+import dev.quorate.core.coordination.scan.SlotScan.ScanQuorum;
+import dev.quorate.core.coordination.scan.SlotScan.SlotPage;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientScan.ScanAnswer;
+import dev.quorate.core.operation.ClientScan.ScannedKey;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Report;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.Compared.KeyedObject;
+import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.ScanToken;
+import dev.quorate.core.version.Sibling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers one page of a scan. It goes through the slots in the order of the hashes, and its whole state is the next hash: so any node continues a scan,
+ * also after slots have moved or were split. Confined to the event loop.
+ */
+public final class ScanCoordinator {
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final Duration PAGE_TIME = Duration.ofMillis(200);
+
+    /** Merging and signing a whole page at once would hold other clients up for milliseconds. */
+    private static final int KEYS_OF_A_STEP_BESIDE_CLIENTS = 192;
+
+    /** Hashes spread records evenly, so the slots of one step predict the size of so many times as many. */
+    private static final int WIDENING = 4;
+
+    // Each step takes a round trip. It asks for many slots if they have few records together, matching or not.
+    private static final int LARGE_SLOTS_AT_ONCE = 16;
+    private static final int SMALL_SLOTS_AT_ONCE = 256;
+    private static final int RECORDS_OF_SMALL_SLOTS = 2048;
+
+    /** Before a slot is asked again whose owners are changing or busy. */
+    private static final Duration RETRY = Duration.ofMillis(50);
+
+    /** An owner needs a moment to find the sound blocks of a damaged file. Damage that lasts longer may wait for an operator, so the client hears of it. */
+    private static final Duration DAMAGE_PATIENCE = Duration.ofMillis(400);
+
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final ClientGate gate;
+    private final RegisterCoordinator registers;
+    private final LocalDatacenter datacenter;
+    private final Capacity capacity;
+    private final ScanToken tokens;
+    private final Metrics.Counter pages;
+    private final BackgroundThrottle throttle;
+
+    public ScanCoordinator(
+            LocalReplica local,
+            ClientGate gate,
+            RegisterCoordinator registers,
+            LocalDatacenter datacenter,
+            Capacity capacity,
+            BackgroundThrottle throttle,
+            ScanToken tokens) {
+        this.local = local;
+        this.node = local.node();
+        this.gate = gate;
+        this.registers = registers;
+        this.datacenter = datacenter;
+        this.capacity = capacity;
+        this.tokens = tokens;
+        this.throttle = throttle;
+
+        this.pages = node.metrics().counter("scan_pages_total", "Pages of scans coordinated");
+    }
+
+    /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
+    public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done) {
+        try {
+            gate.require(Feature.SCANS, "Scan");
+            PageAttempt attempt = new PageAttempt(scan, own, timeout, done);
+            pages.increment();
+            attempt.askSlots();
+        } catch (ClientGate.RefusedException refused) {
+            done.accept(Result.failed(refused.failure()));
+        }
+    }
+
+    private List<ScanQuorum> quorums(ClientScan scan, List<Bucket> buckets) throws ClientGate.RefusedException {
+        if (scan.consistency() == Consistency.LOCAL_QUORUM) {
+            throw new ClientGate.RefusedException(Failure.of(Failure.Kind.QUORUM_INVALID)
+                    .with("cause", "a scan has no local quorum; use quorum or one"));
+        }
+        SortedMap<Integer, Integer> byReplicas = new TreeMap<>();
+        for (Bucket bucket : buckets) {
+            int r = ClientGate.quorum("r", scan.r(), scan.consistency(), bucket.r(), bucket.n());
+            if (bucket.type() == BucketType.LINEARIZABLE && r < bucket.r()) {
+                // A scan of all buckets is not refused because of one, but reads it with its majority.
+                if (scan.bucket() != null) {
+                    TypeChecks.checkQuorum(bucket, scan.r(), scan.consistency(), null);
+                }
+                r = bucket.r();
+            }
+            byReplicas.merge(bucket.n(), r, Math::max);
+        }
+        return byReplicas.entrySet().stream()
+                .map(quorum -> new ScanQuorum(quorum.getKey(), quorum.getValue()))
+                .toList();
+    }
+
+    /** Estimates how many slots have so many records together, from the slots that this shard holds completely. */
+    private int slotsWith(int records) {
+        int log2Slots = node.table().log2Slots();
+        int endSlot = local.range().endSlot(log2Slots);
+        long sampled = 0;
+        long counted = 0;
+        for (int slot = local.range().firstSlot(log2Slots);
+                slot < endSlot && sampled < SMALL_SLOTS_AT_ONCE && counted <= records;
+                slot++) {
+            if (local.ownership().owns(slot) && !local.recovering().mayLackAny(slot)) {
+                sampled++;
+                counted += local.root(slot).count();
+            }
+        }
+        return (int) Math.max(1, Math.min(records * sampled / Math.max(1, counted), SMALL_SLOTS_AT_ONCE));
+    }
+
+    private final class PageAttempt {
+        private final ClientScan scan;
+        private final OwnNode own;
+        private final Consumer<Result<ScanAnswer>> done;
+        private final int bucketId;
+        private final List<ScanQuorum> quorums;
+        private final Bytes identity;
+        private final int pageSize;
+        private final long deadlineNanos;
+        private final long endNanos;
+        private final long beganNanos = node.clock().nanos();
+        private final long phaseEpoch = local.ownership().phaseEpoch();
+
+        /** So many probably fit into a step, even if all their records match and have the largest size. */
+        private final int fittingSlots;
+
+        private final KeyHash start;
+        private final List<ScannedKey> keys = new ArrayList<>();
+        private KeyHash next;
+        private long bytes;
+        private int slotsAtOnce;
+        private boolean withinASlot;
+        private boolean finished;
+
+        PageAttempt(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done)
+                throws ClientGate.RefusedException {
+            this.scan = scan;
+            this.own = own;
+            this.done = done;
+            String name = scan.bucket();
+            List<Bucket> buckets = name == null ? local.keyspace().buckets() : List.of(gate.bucket(name));
+            this.bucketId = name == null ? 0 : buckets.get(0).id();
+            this.quorums = quorums(scan, buckets);
+            ClientGate.checkFilters(scan.prefix(), scan.first(), scan.last());
+            this.identity = Bytes.utf8(bucketId + " " + scan.detail() + " " + scan.first() + scan.last())
+                    .concat(scan.prefix());
+            KeyHash resumed = scan.pageToken().isEmpty() ? scan.first() : tokens.open(identity, scan.pageToken());
+            if (resumed == null) {
+                throw ClientGate.invalid(
+                        "page_token",
+                        "it is damaged, or belongs to another scan, cluster or bucket; repeat the fields of the first page, or begin again");
+            }
+            this.start = resumed;
+            this.next = resumed;
+            this.pageSize = scan.pageSize() == 0
+                    ? ClientScan.MAX_PAGE_SIZE
+                    : Math.min(scan.pageSize(), ClientScan.MAX_PAGE_SIZE);
+            this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+            this.endNanos = node.clock().nanos() + Math.min(PAGE_TIME.toNanos(), timeout.toNanos() / 2);
+            this.fittingSlots = slotsWith(Math.min(
+                    keysOfAStep(), Math.max(1, PAGE_BYTES / local.config().maxRecordBytes())));
+            // The first step checks the estimate, since this replica may have missed many writes.
+            this.slotsAtOnce = Math.min(fittingSlots, LARGE_SLOTS_AT_ONCE);
+        }
+
+        void askSlots() {
+            if (phaseEpoch != local.ownership().phaseEpoch()) {
+                // The quorums of this page are those of fewer replicas (rules.md H4).
+                answer(tokens.seal(identity, next));
+                return;
+            }
+            List<PeerRequest.ScanPage> requests = new ArrayList<>();
+            for (KeyHash first = next; requests.size() < slotsAtOnce; ) {
+                KeyHash last =
+                        Collections.min(List.of(first.lastOfSlot(node.table().log2Slots()), scan.last()));
+                requests.add(new PeerRequest.ScanPage(
+                        first,
+                        last,
+                        local.ownership().rowEpoch(first),
+                        bucketId,
+                        scan.prefix(),
+                        scan.detail() == ClientScan.Detail.KEY,
+                        keysOfAStep()));
+                if (last.equals(scan.last())) {
+                    break;
+                }
+                first = last.next();
+            }
+            SortedMap<KeyHash, Result<SlotPage>> results = new TreeMap<>();
+            for (PeerRequest.ScanPage request : requests) {
+                new SlotScan(local, registers, datacenter, own, request, quorums, deadlineNanos, result -> {
+                            capacity.hold(bytesOf(result));
+                            results.put(request.first(), result);
+                            if (results.size() == requests.size()) {
+                                results.values().forEach(each -> capacity.hold(-bytesOf(each)));
+                                take(requests, List.copyOf(results.values()));
+                            }
+                        })
+                        .ask();
+            }
+        }
+
+        /** This scan is one of the operations. */
+        private int keysOfAStep() {
+            return Math.min(
+                    pageSize - keys.size(),
+                    capacity.operations() > 1 || throttle.hasClients() ? KEYS_OF_A_STEP_BESIDE_CLIENTS : pageSize);
+        }
+
+        private static long bytesOf(Result<SlotPage> result) {
+            return result.match(SlotPage::bytes, failure -> 0L);
+        }
+
+        /** What follows a slot that is not complete is dropped, and asked for again. */
+        private void take(List<PeerRequest.ScanPage> requests, List<Result<SlotPage>> results) {
+            int before = keys.size();
+            boolean complete = true;
+            for (int i = 0; i < results.size() && complete && !finished; i++) {
+                if (results.get(i) instanceof Result.Failed<SlotPage> failed) {
+                    failed(failed.failure());
+                    return;
+                }
+                SlotPage page = ((Result.Answered<SlotPage>) results.get(i)).answer();
+                take(page);
+                complete = page.coveredTo().equals(requests.get(i).last());
+            }
+            if (finished) {
+                return;
+            }
+            if (keys.size() == pageSize || node.timeUntil(endNanos).isZero()) {
+                answer(tokens.seal(identity, next));
+                return;
+            }
+            // The rest of a slot says nothing about the size of the next ones.
+            slotsAtOnce = complete && !withinASlot ? slotsAfter(results, keys.size() - before) : 1;
+            withinASlot = !complete;
+            throttle.afterUnshared(BackgroundActivity.SCAN, keys.size(), beganNanos, this::askSlots);
+        }
+
+        /** As many slots as the next step probably needs, after these have given so many keys. */
+        private int slotsAfter(List<Result<SlotPage>> slots, int found) {
+            long foundBytes = slots.stream().mapToLong(PageAttempt::bytesOf).sum();
+            long forKeys = found == 0 ? Long.MAX_VALUE : (long) keysOfAStep() * slots.size() / found;
+            long forBytes = (PAGE_BYTES - bytes) * slots.size() / Math.max(1, foundBytes);
+            int predictable = Math.max(fittingSlots, WIDENING * slots.size());
+            int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), predictable));
+            return needed <= LARGE_SLOTS_AT_ONCE
+                    ? needed
+                    : Math.min(needed, Math.max(LARGE_SLOTS_AT_ONCE, slotsWith(RECORDS_OF_SMALL_SLOTS)));
+        }
+
+        private void take(SlotPage page) {
+            for (Map.Entry<KeyHash, KeyedObject> record : page.records().entrySet()) {
+                ScannedKey key = shown(record.getKey(), record.getValue());
+                if (finished) {
+                    return;
+                }
+                if (key != null) {
+                    if (keys.size() == pageSize || !keys.isEmpty() && bytes + key.bytes() > PAGE_BYTES) {
+                        answer(tokens.seal(identity, record.getKey()));
+                        return;
+                    }
+                    keys.add(key);
+                    bytes += key.bytes();
+                }
+            }
+            if (page.coveredTo().equals(scan.last())) {
+                answer(Bytes.EMPTY);
+            } else {
+                next = page.coveredTo().next();
+            }
+        }
+
+        /** Null if the key has no value; or if that cannot be read, and then the scan has failed. */
+        private @Nullable ScannedKey shown(KeyHash hash, KeyedObject record) {
+            Bucket bucket = local.keyspace().bucketOf(record.key());
+            List<Sibling> values = local.lifetimes().shown(record.object());
+            if (bucket == null || values.isEmpty()) {
+                return null;
+            }
+            if (scan.detail() == ClientScan.Detail.KEY) {
+                return new ScannedKey(bucket.name(), record.key().bytes(), List.of(), Bytes.EMPTY, false, 0);
+            }
+            Report none = new Report(node.self(), List.of(), 0, 0, List.of());
+            GetAnswer read = scan.detail() == ClientScan.Detail.LATEST_VALUE && values.size() > 1
+                    ? gate.part(
+                            record.object(),
+                            List.of(Collections.max(values, Comparator.comparingLong(Sibling::hybridTime))),
+                            none)
+                    : new GetAnswer(record.object(), none);
+            Result<ClientAnswer> result = gate.answer(record.key(), hash, read);
+            if (result instanceof Result.Failed<ClientAnswer> unreadable) {
+                finish(Result.failed(unreadable.failure()));
+            }
+            // The last value may have expired this moment.
+            return result instanceof Result.Answered<ClientAnswer> answered
+                            && !answered.answer().siblings().isEmpty()
+                    ? new ScannedKey(
+                            bucket.name(),
+                            record.key().bytes(),
+                            answered.answer().siblings(),
+                            answered.answer().contextToken(),
+                            answered.answer().partial(),
+                            answered.answer().version())
+                    : null;
+        }
+
+        private void failed(Failure failure) {
+            if (!next.equals(start)) {
+                answer(tokens.seal(identity, next));
+            } else if (failure.kind() == Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE
+                    || (failure.kind() == Failure.Kind.RECORD_CORRUPT
+                            && node.clock().nanos() - beganNanos >= DAMAGE_PATIENCE.toNanos())
+                    || node.timeUntil(deadlineNanos).compareTo(RETRY.multipliedBy(2)) < 0) {
+                finish(Result.failed(failure));
+            } else {
+                slotsAtOnce = 1;
+                node.timers().after(RETRY, this::askSlots);
+            }
+        }
+
+        private void answer(Bytes token) {
+            finish(Result.of(new ScanAnswer(keys, token)));
+        }
+
+        private void finish(Result<ScanAnswer> result) {
+            finished = true;
+            done.accept(result);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.coordination.read.ReadCoordinator;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Overwrite;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.PlainWriteRules;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes plain writes that reached W without being alone on a majority of the owners: reads a majority and, if that holds another sibling, writes
+ * once more with a new dot (rules.md O3 to O5). Confined to the event loop.
+ */
+final class Rewrites {
+    /**
+     * A plain write as W nodes hold it.
+     *
+     * @param command with the expiry that the value got
+     * @param asOf the ring under which the write began, and so before anything was read for it
+     */
+    record FirstCopy(
+            WriteCommand command,
+            KeyHash hash,
+            Dot dot,
+            long asOf,
+            long deadlineNanos,
+            RequestLedger.@Nullable KnownWrite entry,
+            WriteAnswer answer) {}
+
+    private final WriteCoordinator coordinator;
+    private final LocalReplica local;
+    private final ReadCoordinator reads;
+    private final PlainWriteRules rules;
+    private final Metrics.Counter read;
+    private final Metrics.Counter rewritten;
+    private final Metrics.Counter unconfirmed;
+
+    Rewrites(WriteCoordinator coordinator, LocalReplica local, ReadCoordinator reads) {
+        this.coordinator = coordinator;
+        this.local = local;
+        this.reads = reads;
+        this.rules = local.rules().plainWrites();
+        Metrics metrics = local.node().metrics();
+        this.read = metrics.counter("plain_writes_read_total", "Plain writes that had to read a majority");
+        this.rewritten = metrics.counter("plain_writes_rewritten_total", "Plain writes made a second time");
+        this.unconfirmed = metrics.counter(
+                "plain_writes_unconfirmed_total",
+                "Plain writes that may have left an older value: read or rewrite impossible");
+    }
+
+    /** {@code done} is called exactly once, at the latest at the write's deadline. */
+    void complete(FirstCopy first, Consumer<Result<WriteAnswer>> done) {
+        read.increment();
+        WriteCommand command = first.command();
+        int majority = rules.ownersToRead(owners(first).size());
+        GetCommand get =
+                new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0, Consistency.QUORUM);
+        reads.readForRewrite(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
+            if (result instanceof Result.Failed<GetAnswer> failed) {
+                done.accept(withoutRewrite(first, failed.failure()));
+            } else if (result instanceof Result.Answered<GetAnswer> answered) {
+                VersionedObject found = answered.answer().object();
+                if (found != null && rules.needsRewrite(found, first.dot())) {
+                    rewrite(first, local.rules().versions().readContext(found), done);
+                } else {
+                    done.accept(Result.of(first.answer().with(Overwrite.AT_ONCE)));
+                }
+            }
+        });
+    }
+
+    private void rewrite(FirstCopy first, CausalContext found, Consumer<Result<WriteAnswer>> done) {
+        if (!owners(first).contains(local.node().self())
+                || local.recovering().isUnfenced(local.ownership().slot(first.hash()))) {
+            // The slot has moved meanwhile, or this node is a fallback. Its copy would not count as an owner's.
+            done.accept(withoutRewrite(first, Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)));
+            return;
+        }
+        WriteCommand command = coordinator.underPresentRow(first.command(), first.hash());
+        WriteAttempt second =
+                new WriteAttempt(coordinator, command, first.hash(), timeLeft(first), first.entry(), result -> {
+                    if (result instanceof Result.Failed<WriteAnswer> failed
+                            && failed.failure().kind().nothingWritten()) {
+                        done.accept(withoutRewrite(first, failed.failure()));
+                    } else {
+                        rewritten.increment();
+                        done.accept(result);
+                    }
+                });
+        second.rewrite(found.union(first.answer().context()), first.asOf());
+    }
+
+    private Result<WriteAnswer> withoutRewrite(FirstCopy first, Failure cause) {
+        unconfirmed.increment();
+        return rules.withoutRewrite(first.answer(), cause);
+    }
+
+    private List<NodeId> owners(FirstCopy first) {
+        return local.ownership().owners(first.command().key(), first.hash());
+    }
+
+    private Duration timeLeft(FirstCopy first) {
+        return local.node().timeUntil(first.deadlineNanos());
+    }
+}

@@ -1,0 +1,698 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.coordination.quorum.ReplicaTimes;
+import dev.quorate.core.coordination.quorum.WriteQuorum;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Overwrite;
+import dev.quorate.core.operation.Report;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.CounterRules;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.ExpiryTimes;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt at one write: decides by this node's record what the write supersedes, mints its dot, and answers when
+ * {@link WriteFanOut} has stored it on W nodes. A plain write that was not alone continues in {@link Rewrites}. Confined to the event loop.
+ */
+final class WriteAttempt implements WriteFanOut.QuorumListener {
+    private static final String TOO_MANY_WRITES = "too many writes of this key are waiting";
+
+    private final WriteCoordinator coordinator;
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final WriteCommand command;
+    private final Key key;
+    private final KeyHash hash;
+    private final RequestLedger.@Nullable KnownWrite entry;
+    private final Consumer<Result<WriteAnswer>> done;
+    private final RingState ring;
+    private final List<NodeId> owners;
+    private final WriteFanOut fanOut;
+    private final long begunNanos;
+    private final long deadlineNanos;
+    private @Nullable ReplicaTimes times;
+    private DeadlineWheel.Handle timer;
+    private final Bucket.BlindWrites policy;
+    private final BucketType type;
+    private final boolean plain;
+    private long asOf;
+    // Null unless the owners judge the write.
+    private @Nullable ContestTally tally;
+    // REWRITTEN for a second copy, even if that is not plain because the bucket's policy has changed since the first.
+    private Overwrite overwrite = Overwrite.UNKNOWN;
+    // Null until this attempt has minted a dot, or has taken over that of an earlier one.
+    private @Nullable Dot ownDot;
+    private int expirySeconds;
+    private CausalContext alsoSuperseded = CausalContext.EMPTY;
+    // What other owners held before a removal in a set or counter.
+    private MergingWrites.@Nullable Observed observed;
+    private long number;
+    private long numberExpiryMillis;
+    private boolean quorumMet;
+    private @Nullable CausalContext answerContext;
+    private @Nullable VersionedObject answerObject;
+    private boolean finished;
+
+    WriteAttempt(
+            WriteCoordinator coordinator,
+            WriteCommand command,
+            KeyHash hash,
+            Duration timeout,
+            RequestLedger.@Nullable KnownWrite entry,
+            Consumer<Result<WriteAnswer>> done) {
+        this.coordinator = coordinator;
+        this.local = coordinator.local;
+        this.node = local.node();
+        this.command = command;
+        this.key = command.key();
+        this.hash = hash;
+        this.entry = entry;
+        this.done = done;
+        this.ring = node.ring().state();
+        this.owners = local.ownership().writeOwners(key, hash);
+        this.begunNanos = node.clock().nanos();
+        this.deadlineNanos = begunNanos + timeout.toNanos();
+        this.asOf = ring.version().packed();
+        Bucket bucket = local.keyspace().bucketOf(key);
+        this.policy = bucket == null ? Bucket.BlindWrites.SIBLING : bucket.blindWrites();
+        this.type = bucket == null ? BucketType.SIBLINGS : bucket.type();
+        this.plain = type == BucketType.SIBLINGS
+                ? local.rules().plainWrites().isPlain(command, policy)
+                : type == BucketType.LATEST;
+        this.fanOut = new WriteFanOut(
+                coordinator,
+                key,
+                hash,
+                owners,
+                command.mode(),
+                deadlineNanos,
+                coordinator.quorums.forWrite(
+                        key, command.level(), command.localQuorum(), command.w(), command.pw(), owners),
+                this);
+        this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
+                ? ContestTally.ofConditional(
+                                owners.size(),
+                                local.rules().lifecycle().ownersForAlone(owners.size()),
+                                fanOut.ownPosition())
+                        .within(fanOut.quorum())
+                : null;
+        this.timer = node.timers().after(timeout, this::expire);
+    }
+
+    /**
+     * A failure of a write of which an attempt was minted, or may have been: the client must not learn that nothing was
+     * written.
+     */
+    static Result<WriteAnswer> unknown(NodeId self, Failure.Kind kind, String cause) {
+        return Result.failed(Failure.of(kind).with("node", self).with("cause", cause));
+    }
+
+    /** Makes the checks that need no record, then writes. */
+    void begin(boolean retryOfUnknown) {
+        boolean mayCountTwice = retryOfUnknown && type == BucketType.COUNTER && !command.isDelete();
+        Failure early = mayCountTwice ? coordinator.merging.unknownRetry() : refuseEarly();
+        if (early != null) {
+            finish(Result.failed(early));
+        } else if (plain) {
+            tally = plainTally();
+            write(retryOfUnknown);
+        } else if (MergingWrites.readsFirst(type, command)) {
+            observeAndWrite();
+        } else if (tally == null) {
+            write(retryOfUnknown);
+        } else {
+            coordinator.conditions.askOwners(
+                    command, hash, node.timeUntil(deadlineNanos).dividedBy(2), result -> {
+                        if (result instanceof Result.Answered<CausalContext> passed) {
+                            alsoSuperseded = passed.answer();
+                            write(retryOfUnknown);
+                        } else if (result instanceof Result.Failed<CausalContext> refused) {
+                            finish(Result.failed(refused.failure()));
+                        }
+                    });
+        }
+    }
+
+    private void observeAndWrite() {
+        List<NodeId> readable = local.ownership().owners(key, hash);
+        coordinator.merging.observe(
+                command,
+                hash,
+                command.localQuorum() ? coordinator.datacenter.near(readable) : readable,
+                node.timeUntil(deadlineNanos).dividedBy(2),
+                read -> {
+                    observed = read;
+                    overwrite = read.overwrite();
+                    write(false);
+                });
+    }
+
+    /** Null if the owners do not judge this plain write. With W below a majority, its client does not want to wait for one. */
+    private @Nullable ContestTally plainTally() {
+        int counting = countingOwners().size();
+        int majority = local.rules().lifecycle().ownersForAlone(counting);
+        boolean judged = command.w() >= majority
+                && (type == BucketType.LATEST || local.rules().plainWrites().mayRewrite(command.attempt()))
+                && local.rules().allows(ring, Feature.CONDITIONS);
+        return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
+    }
+
+    /**
+     * Makes the second copy of a plain write, which supersedes {@code read} and this node's record, and is not judged. A failure that says that nothing
+     * was written refers to this copy alone.
+     */
+    void rewrite(CausalContext read, long firstAsOf) {
+        alsoSuperseded = read;
+        asOf = firstAsOf;
+        overwrite = Overwrite.REWRITTEN;
+        Failure early = refuseEarly();
+        if (early != null) {
+            finish(Result.failed(early));
+        } else {
+            write(false);
+        }
+    }
+
+    /** Makes a new write in a bucket of the type latest, with a time above that of the earlier attempt. */
+    void beginAgain(RequestLedger.KnownWrite earlier) {
+        ownDot = earlier.dot();
+        alsoSuperseded = earlier.effective();
+        begin(true);
+    }
+
+    private void write(boolean retryOfUnknown) {
+        boolean accepted = local.records().update(key, hash, lookup -> apply(lookup, retryOfUnknown, false));
+        if (!accepted) {
+            finish(neverBegan(TOO_MANY_WRITES));
+        }
+    }
+
+    /**
+     * The first attempt was minted here and missed its quorum: replicates the present record, if that includes it, with
+     * the same dot.
+     */
+    void replicateAgain(RequestLedger.KnownWrite known) {
+        ownDot = known.dot();
+        overwrite = known.overwrite();
+        boolean accepted = local.records().update(key, hash, lookup -> {
+            if (finished) {
+                return;
+            }
+            Dot dot = known.dot();
+            StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
+            if (dot == null || held == null || !includes(held, dot) || !fanOut.hasOwnPosition()) {
+                // The record was damaged and perhaps replaced by those of others, or was delivered to its owner.
+                // Replicating it would acknowledge a write that is stored nowhere.
+                finish(unknown(
+                        node.self(),
+                        Failure.Kind.QUORUM_NOT_MET,
+                        "this node no longer has the record of the first attempt"));
+                return;
+            }
+            replicate(held, dot, known.effective(), local.records().barrier(hash));
+        });
+        if (!accepted) {
+            finish(neverBegan(TOO_MANY_WRITES));
+        }
+    }
+
+    private boolean includes(StoredRecord held, Dot dot) {
+        return type == BucketType.COUNTER
+                ? local.rules().versions().counters().stillHolds(held, dot)
+                : held.object().context().covers(dot);
+    }
+
+    private List<NodeId> countingOwners() {
+        return command.localQuorum() ? coordinator.datacenter.near(owners) : owners;
+    }
+
+    private @Nullable Failure refuseEarly() {
+        List<NodeId> counting = countingOwners();
+        int alive = 0;
+        for (NodeId owner : counting) {
+            if (node.reachable(owner)) {
+                alive++;
+            }
+        }
+        int absent = counting.size() - alive;
+        int others = absent == 0 ? 0 : fanOut.othersReachable(absent);
+        if (alive + others < command.w() || alive < command.pw()) {
+            List<NodeId> unreachable = new ArrayList<>();
+            for (NodeId owner : counting) {
+                if (!node.reachable(owner)) {
+                    unreachable.add(owner);
+                }
+            }
+            return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
+                    .with("required", command.w())
+                    .with("alive", alive + others)
+                    .with("replicas", counting)
+                    .with("unreachable", unreachable);
+        }
+        return fanOut.hasOwnPosition() ? refusedByStorage() : noRoomForHints();
+    }
+
+    private Failure noRoomForHints() {
+        return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
+                .with("node", node.self())
+                .with("cause", "too many hints for the owners are waiting already")
+                .with("replicas", owners);
+    }
+
+    private @Nullable Failure refusedByStorage() {
+        return coordinator.refusedByStorage(
+                MergingWrites.onlyRemoves(command) ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
+    }
+
+    private void apply(Lookup lookup, boolean retryOfUnknown, boolean bootRenewed) {
+        if (finished) {
+            // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
+            return;
+        }
+        if ((plain || type != BucketType.SIBLINGS || overwrite == Overwrite.REWRITTEN)
+                && node.clock().nanos() >= deadlineNanos) {
+            // The timer is late, as after a pause. The client has given up, and may have written the key again.
+            expire();
+            return;
+        }
+        if (lookup instanceof Lookup.Damaged && !local.rules().damageIsAbsence()) {
+            coordinator.replicaSide.rescue().start(key, hash);
+            finish(Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("node", node.self())));
+            return;
+        }
+        boolean sameRing = ring == node.ring().state();
+        if (!sameRing && local.keyspace().isDropped(key)) {
+            finish(Result.failed(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
+                    .with("buckets", local.keyspace().names())));
+            return;
+        }
+        if (!sameRing
+                && owners.contains(node.self())
+                && !local.ownership().writeOwners(key, hash).contains(node.self())) {
+            // This node no longer owns the slot, so no other node would ever get what it writes now.
+            finish(neverBegan("the slot moved to another node before the write began"));
+            return;
+        }
+        StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
+        CausalContext effective = effectiveContext(held, retryOfUnknown);
+        if (effective == null) {
+            finish(Result.failed(Failure.of(Failure.Kind.CONTEXT_REQUIRED)));
+            return;
+        }
+        effective = effective.union(alsoSuperseded);
+        DotMint mint = coordinator.mint;
+        // This check comes first: if another process has used this node's identity, valid contexts would look forged
+        // below.
+        if (!local.rules().dotIsFree(held, CausalContext.EMPTY, mint.peek())) {
+            renewBoot(retryOfUnknown, bootRenewed);
+            return;
+        }
+        Failure refused = refuse(held, effective);
+        if (refused != null) {
+            finish(Result.failed(refused));
+            return;
+        }
+        if (!local.rules().dotIsFree(held, effective, mint.peek())) {
+            renewBoot(retryOfUnknown, bootRenewed);
+            return;
+        }
+        expirySeconds = local.lifetimes().expiryOf(command);
+        if (type == BucketType.SIBLINGS) {
+            putSibling(held, effective);
+        } else {
+            putMerging(held, effective);
+        }
+    }
+
+    private void putMerging(@Nullable StoredRecord held, CausalContext seen) {
+        if (observed == null && coordinator.merging.dropsExpired(type, held)) {
+            observeAndWrite();
+            return;
+        }
+        VersionedObject read = observed == null ? null : observed.object();
+        if (read != null && local.refusesAsOld(asOf)) {
+            finish(neverBegan("the ring's floor rose while the owners were read"));
+            return;
+        }
+        StoredRecord known = read == null
+                ? held
+                : local.lifetimes().toStore(held, local.rules().versions().merge(held, key, read));
+        Result<MergingWrites.BuiltWrite> result = coordinator.merging.build(type, command, known, seen, expirySeconds);
+        if (result instanceof Result.Answered<MergingWrites.BuiltWrite> built) {
+            store(
+                    held,
+                    built.answer().record(),
+                    built.answer().dot(),
+                    built.answer().context());
+        } else if (result instanceof Result.Failed<MergingWrites.BuiltWrite> refused) {
+            finish(Result.failed(refused.failure()));
+        }
+    }
+
+    /** A key may hold a value from a clock that was far ahead. A client that picks the latest sibling must still get the later write. */
+    private static long latestTimeIn(@Nullable StoredRecord held) {
+        long latest = 0;
+        for (Sibling sibling : held == null ? List.<Sibling>of() : held.object().siblings()) {
+            latest = Math.max(latest, sibling.hybridTime());
+        }
+        return latest;
+    }
+
+    private void putSibling(@Nullable StoredRecord held, CausalContext effective) {
+        Dot dot = coordinator.mint.mint();
+        StoredRecord record = local.rules()
+                .versions()
+                .put(
+                        held,
+                        key,
+                        effective,
+                        dot,
+                        local.hybridClock().nextAfter(latestTimeIn(held)),
+                        command.kind(),
+                        command.value(),
+                        local.nowSeconds());
+
+        if (expirySeconds != 0) {
+            VersionedObject expiring = record.object()
+                    .map(sibling -> sibling.dot().equals(dot) ? sibling.withExpiry(expirySeconds) : sibling);
+            record = new StoredRecord(key, expiring, record.own(), record.hints());
+        }
+        store(held, record, dot, effective);
+    }
+
+    private void store(@Nullable StoredRecord held, StoredRecord built, Dot dot, CausalContext effective) {
+        if (!local.fits(built)) {
+            finish(Result.failed(tooLarge(built.size(), local.largestRecordBytes())));
+            return;
+        }
+        ownDot = dot;
+        StoredRecord record = fanOut.plan(built);
+        if (entry != null) {
+            entry.minted(dot, effective, overwrite);
+        }
+        local.work().written(hash, record.object().valueBytes(), 1);
+        replicate(record, dot, effective, local.marks().commitMarked(hash, held, record));
+    }
+
+    /**
+     * Another process has used this node's identity: replicas that know the dot already would drop the new write
+     * (rules.md A2).
+     */
+    private void renewBoot(boolean retryOfUnknown, boolean bootRenewed) {
+        DotMint mint = coordinator.mint;
+        if (bootRenewed) {
+            throw new IllegalStateException(
+                    "dot " + mint.peek() + " of a new boot number is already in the record of the key");
+        }
+        Watched.whenComplete(local.whole().boots().renewAbove(0), node.loop(), (boot, failure) -> {
+            if (failure != null) {
+                finish(Result.failed(Failure.of(Failure.Kind.NODE_STARTING)
+                        .with("cause", "it cannot store a new boot number: " + failure.getMessage())));
+                return;
+            }
+            boolean accepted = local.records().update(key, hash, again -> apply(again, retryOfUnknown, true));
+            if (!accepted) {
+                finish(neverBegan(TOO_MANY_WRITES));
+            }
+        });
+    }
+
+    /** What the write supersedes; null if the bucket requires a context and there is none. */
+    private @Nullable CausalContext effectiveContext(@Nullable StoredRecord held, boolean retryOfUnknown) {
+        CausalContext seen = command.seen();
+        if (type != BucketType.SIBLINGS) {
+            // No context removes anything here. That of the type latest carries a time.
+            return seen == null ? CausalContext.EMPTY : seen;
+        }
+        if (seen != null && !plain && local.rules().tellsWhatWasSeen(seen)) {
+            return seen;
+        }
+        CausalContext heldContext =
+                held == null ? CausalContext.EMPTY : held.object().context();
+        return switch (policy) {
+            case OVERWRITE_SEEN, SIBLING -> {
+                CausalContext blind = local.rules().blindContext(policy, heldContext, retryOfUnknown);
+                yield seen == null ? blind : blind.union(seen);
+            }
+            // With this condition a client can create a key that it has never read.
+            case REJECT -> command.ifAbsent() ? CausalContext.EMPTY : null;
+        };
+    }
+
+    private @Nullable Failure refuse(@Nullable StoredRecord held, CausalContext effective) {
+        // Checked before, but since then the write may have waited behind a read, with thousands of others.
+        Failure byStorage = refusedByStorage();
+        if (byStorage != null) {
+            return byStorage;
+        }
+        if (!fanOut.mayHoldHere(held)) {
+            // Other writes took the remaining room for hints. Without a hint the object would stay here for ever, and
+            // no owner would get it.
+            return noRoomForHints();
+        }
+        if (command.seen() != null && coordinator.mint.neverMinted(command.seen())) {
+            return Failure.of(Failure.Kind.CONTEXT_INVALID)
+                    .with("cause", "it covers writes of " + node.self() + " that do not exist");
+        }
+        if (held == null || type != BucketType.SIBLINGS) {
+            return null;
+        }
+        Failure violation = command.isConditional() && local.rules().lifecycle().checksAtMint()
+                ? coordinator.conditions.violation(command, held.object(), alsoSuperseded)
+                : null;
+        if (violation != null) {
+            return violation;
+        }
+        int staying = 0;
+        for (Sibling sibling : held.object().siblings()) {
+            if (!effective.covers(sibling.dot())) {
+                staying++;
+            }
+        }
+        // A merge may have brought more siblings together. A write that replaces some of them reduces their number, and
+        // is accepted.
+        boolean grows = staying == held.object().siblingCount();
+        if (grows && staying >= local.config().maxSiblings() && !resolvesOthers(held, effective)) {
+            coordinator.siblingsRefused.increment();
+            return Failure.of(Failure.Kind.TOO_MANY_SIBLINGS)
+                    .with("siblings", staying)
+                    .with("limit", local.config().maxSiblings());
+        }
+        return staying == 0 ? null : refuseForSize(held, effective);
+    }
+
+    /**
+     * Whether the write supersedes siblings that this node lacks and may never get: the siblings from both sides of a
+     * partition can be too large to merge, and this client merges those of the other side. If they can be merged, this
+     * node gets them soon, and then the write is accepted anyway.
+     */
+    private boolean resolvesOthers(StoredRecord held, CausalContext effective) {
+        long together = held.size() + (long) owners.size() * local.config().maxAnswerBytes();
+        CausalContext known = held.object().context();
+        return together > local.largestRecordBytes() && !known.union(effective).equals(known);
+    }
+
+    /** Refuses a write that could be stored, but whose siblings would never fit into one answer. */
+    private @Nullable Failure refuseForSize(StoredRecord held, CausalContext effective) {
+        if (coordinator.sizes.surelyFits(held.object().siblingCount() + 1)) {
+            return null;
+        }
+        int limit = local.config().maxAnswerBytes();
+        long before = 0;
+        long bytes = coordinator.sizes.plain(command.kind(), command.value(), key);
+        for (Sibling sibling : held.object().siblings()) {
+            long size = coordinator.sizes.plain(sibling.kind(), sibling.value(), key);
+            before += size;
+            bytes += effective.covers(sibling.dot()) ? 0 : size;
+        }
+        boolean fits = bytes <= Math.max(limit, before) || resolvesOthers(held, effective);
+        return fits ? null : tooLarge(bytes, limit);
+    }
+
+    private Failure tooLarge(long bytes, long limit) {
+        coordinator.siblingsRefused.increment();
+        return Failure.of(Failure.Kind.TOO_MANY_SIBLINGS).with("bytes", bytes).with("limit_bytes", limit);
+    }
+
+    private void replicate(
+            StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
+        VersionedObject object = record.object();
+        if (type == BucketType.COUNTER) {
+            number = CounterRules.stateOf(record, local.nowSeconds()).value();
+            boolean expires = command.mutation() != null && object.endSeconds() != Sibling.NO_EXPIRY;
+            numberExpiryMillis = expires ? ExpiryTimes.millisOf(object.endSeconds(), 0) : 0;
+        }
+        if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
+            answerContext = local.rules().versions().readContext(object);
+            answerObject = object;
+        } else {
+            answerContext = local.rules().answerContext(effective, dot, object, local.nowSeconds());
+            answerObject = command.returnSiblings() ? itselfAlone(object, dot, answerContext) : null;
+        }
+        fanOut.start(object, asOf, tally != null);
+        Runnable heldHere = () -> {
+            if (tally != null) {
+                heard(fanOut.ownPosition(), local.contest(key, hash, object, List.of(dot)));
+            }
+            fanOut.heldHere();
+        };
+        if (local.rules().acknowledgesOnlyDurable()) {
+            coordinator.whenDurable(durable, heldHere);
+        } else {
+            heldHere.run();
+        }
+    }
+
+    @Override
+    public void heard(int position, Contest contest) {
+        // A condition is judged by the whole row, a plain write by the owners that count for its quorum.
+        if (tally != null && (!plain || fanOut.quorum().counts(position))) {
+            tally.add(position, contest);
+            if (quorumMet && !tally.isOpen()) {
+                answer();
+            }
+        }
+    }
+
+    @Override
+    public void replicaEnded(NodeId replica, boolean stored) {
+        if (!finished) {
+            times = ReplicaTimes.plus(times, local, begunNanos, replica, stored);
+        }
+    }
+
+    private String timesIfSlow() {
+        return ReplicaTimes.isSlow(local, begunNanos)
+                ? ReplicaTimes.text(times, local, fanOut.quorum().acknowledged(), owners)
+                : "";
+    }
+
+    /** A judged write waits a moment longer for owners that could make it alone. */
+    private void met() {
+        quorumMet = true;
+        if (tally == null || !tally.isOpen()) {
+            answer();
+        } else if (!finished) {
+            timer.cancel();
+            Duration half = node.timeUntil(deadlineNanos).dividedBy(2);
+            timer = node.timers()
+                    .after(Collections.min(List.of(half, local.config().standInAfter())), this::answer);
+        }
+    }
+
+    private void answer() {
+        CausalContext context = answerContext;
+        Dot dot = ownDot;
+        if (finished || context == null || dot == null) {
+            return;
+        }
+        Contest contest = tally == null ? Contest.UNKNOWN : tally.outcome();
+        Report report = plain
+                ? fanOut.report(command.w(), Contest.UNKNOWN, contest == Contest.ALONE ? Overwrite.AT_ONCE : overwrite)
+                : fanOut.report(command.w(), contest, overwrite);
+        WriteAnswer answer = new WriteAnswer(
+                context,
+                answerObject,
+                times == null ? report : report.withTimes(timesIfSlow()),
+                0,
+                number,
+                numberExpiryMillis);
+        if (plain && tally != null && contest != Contest.ALONE) {
+            end();
+            coordinator.rewrites.complete(
+                    new Rewrites.FirstCopy(
+                            command.withExpiry(expirySeconds), hash, dot, asOf, deadlineNanos, entry, answer),
+                    done);
+        } else {
+            finish(Result.of(answer));
+        }
+    }
+
+    @Override
+    public void decided(WriteQuorum.WriteDecision decision) {
+        switch (decision) {
+            case WAIT -> {}
+            case MET -> met();
+            case OUT_OF_REACH -> finish(Result.failed(quorumNotMet()));
+        }
+    }
+
+    private void expire() {
+        finish(
+                answerContext == null
+                        ? neverBegan("the deadline passed before the write began")
+                        : Result.failed(quorumNotMet()));
+    }
+
+    /**
+     * If one answer cannot carry all siblings, the client gets only the value that it wrote; its context covers no
+     * other.
+     */
+    private static VersionedObject itselfAlone(VersionedObject object, Dot dot, CausalContext context) {
+        return VersionedObject.of(
+                context,
+                object.siblings().stream()
+                        .filter(sibling -> sibling.dot().equals(dot))
+                        .toList());
+    }
+
+    /** This attempt minted no dot and never will. If it was to replicate that of an earlier one, the outcome is unknown. */
+    private Result<WriteAnswer> neverBegan(String cause) {
+        return ownDot != null
+                ? unknown(node.self(), Failure.Kind.QUORUM_NOT_MET, cause)
+                : Result.failed(Failure.of(Failure.Kind.OVERLOADED).with("cause", cause));
+    }
+
+    private Failure quorumNotMet() {
+        WriteQuorum quorum = fanOut.quorum();
+        Failure failure = Failure.of(Failure.Kind.QUORUM_NOT_MET)
+                .with("required", command.w())
+                .with("acknowledged", quorum.acknowledged().size())
+                .with("nodes", quorum.acknowledged())
+                .with("replicas", countingOwners());
+        failure = quorum.explain(failure);
+        String slow = timesIfSlow();
+        return slow.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, slow);
+    }
+
+    private void finish(Result<WriteAnswer> result) {
+        if (!finished) {
+            end();
+            done.accept(result);
+        }
+    }
+
+    private void end() {
+        finished = true;
+        timer.cancel();
+        fanOut.over();
+    }
+}

@@ -1,0 +1,226 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.coordination.quorum.AnswerSize;
+import dev.quorate.core.coordination.quorum.Fallbacks;
+import dev.quorate.core.coordination.quorum.LocalDatacenter;
+import dev.quorate.core.coordination.quorum.QuorumSizes;
+import dev.quorate.core.coordination.read.ReadCoordinator;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.WriteKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates puts and deletes of keys that this node owns, or for which it is a fallback because no owner is
+ * reachable. It mints the dot in its own record, sends the merged record to the other owners while its own log syncs
+ * it, and answers when W nodes have stored it durably. A retried write finds its first attempt. Confined to the event
+ * loop.
+ */
+public final class WriteCoordinator {
+    // Used by all attempts.
+    final LocalReplica local;
+    final ReplicaSide replicaSide;
+    final DotMint mint;
+    final AnswerSize sizes;
+    final Fallbacks fallbacks;
+    final LocalDatacenter datacenter;
+    final QuorumSizes quorums;
+    final FallbackTimer fallbackTimer;
+    final Rewrites rewrites;
+    final MergingWrites merging;
+    final WriteCondition conditions;
+    final Metrics.Counter siblingsRefused;
+
+    private final NodeContext node;
+    private final RequestLedger ledger;
+    private final Metrics.Counter retriesAttached;
+    private final Metrics.Counter retriesDriven;
+    private final Metrics.Counter retriesAnswered;
+    private final Metrics.Counter retriesRefused;
+
+    public WriteCoordinator(
+            LocalReplica local,
+            ReplicaSide replicaSide,
+            DotMint mint,
+            AnswerSize sizes,
+            Fallbacks fallbacks,
+            QuorumSizes quorums,
+            ReadCoordinator reads,
+            RequestLedger ledger) {
+        this.conditions = new WriteCondition(local, reads);
+        this.local = local;
+        this.node = local.node();
+        this.replicaSide = replicaSide;
+        this.mint = mint;
+        this.sizes = sizes;
+        this.fallbacks = fallbacks;
+        this.datacenter = quorums.datacenter();
+        this.quorums = quorums;
+        this.fallbackTimer = new FallbackTimer(local);
+        this.ledger = ledger;
+        Metrics metrics = node.metrics();
+        this.retriesAttached = metrics.counter("retries_attached_total", "Retries that joined the first attempt");
+        this.retriesDriven = metrics.counter("retries_driven_total", "Retries that replicated the write again");
+        this.retriesAnswered = metrics.counter("retries_answered_total", "Retries answered with the first outcome");
+        this.retriesRefused = metrics.counter("retries_refused_total", "Retries refused: too many");
+        this.siblingsRefused = metrics.counter("siblings_refused_total", "Writes refused: too many siblings");
+        this.rewrites = new Rewrites(this, local, reads);
+        this.merging = new MergingWrites(local, mint, reads);
+    }
+
+    /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
+    public void write(WriteCommand asked, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+        WriteCommand command = underPresentRow(asked, hash);
+        boolean retry = command.attempt() > 1;
+        if (command.requestId().isEmpty()) {
+            new WriteAttempt(this, command, hash, timeout, null, done).begin(retry);
+            return;
+        }
+        RequestLedger.KnownWrite known =
+                local.rules().remembersRequests() ? ledger.find(command, hash, local.nowSeconds()) : null;
+        if (known == null || known.wasReadBy(command)) {
+            RequestLedger.KnownWrite entry = ledger.open(command, hash);
+            new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).begin(retry);
+            return;
+        }
+        if (command.attempt() <= 1 && !known.isOf(command)) {
+            // If this write joined the other one, it would be acknowledged without being stored. A later attempt of the
+            // same write has a higher attempt number.
+            done.accept(Result.failed(Failure.of(Failure.Kind.REQUEST_INVALID)
+                    .with("field", "request_id")
+                    .with("cause", "another write of this key has the same request id")));
+            return;
+        }
+        WriteAnswer answer = known.answer();
+        if (known.underWay()) {
+            Follower follower = new Follower(command, timeout, done);
+            if (known.follow(follower)) {
+                retriesAttached.increment();
+            } else {
+                retriesRefused.increment();
+                follower.accept(unknown(Failure.Kind.QUORUM_NOT_MET, "too many retries of this write are waiting"));
+            }
+        } else if (answer != null && !command.returnSiblings() && reaches(answer, command)) {
+            retriesAnswered.increment();
+            // After the answer the client may forget the write, so it must not depend on anything that a crash could
+            // undo (rules.md A4).
+            Follower follower = new Follower(command, timeout, done);
+            whenDurable(node.storage().barrier(), () -> follower.accept(Result.of(answer)));
+        } else {
+            retriesDriven.increment();
+            ledger.reopen(known);
+            if (local.keyspace().typeOf(command.key()) == BucketType.LATEST) {
+                // The first attempt may have lost to an earlier write from a fast clock (rules.md T2).
+                RequestLedger.KnownWrite entry = ledger.open(command, hash);
+                new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).beginAgain(known);
+            } else {
+                new WriteAttempt(this, command, hash, timeout, known, closing(known, done)).replicateAgain(known);
+            }
+        }
+    }
+
+    private Consumer<Result<WriteAnswer>> closing(RequestLedger.KnownWrite entry, Consumer<Result<WriteAnswer>> done) {
+        return result -> {
+            ledger.close(entry, result);
+            done.accept(result);
+        };
+    }
+
+    /** The datacenter may have gained or lost an owner since the command was checked, or the bucket may have more replicas. */
+    WriteCommand underPresentRow(WriteCommand command, KeyHash hash) {
+        if (!command.localQuorum() && local.ownership().phaseEpoch() == 0) {
+            return command;
+        }
+        int w = quorums.w(
+                command.key(),
+                command.level(),
+                command.localQuorum(),
+                command.w(),
+                local.ownership().writeOwners(command.key(), hash));
+        return w == command.w() ? command : command.withW(w);
+    }
+
+    /** Null if storage takes such a write now. */
+    @Nullable
+    Failure refusedByStorage(WriteKind kind) {
+        Storage.Pressure refusal = node.storage().refusal(kind);
+        if (refusal == null) {
+            return null;
+        }
+        return switch (refusal) {
+            case OVERLOADED -> Failure.of(Failure.Kind.OVERLOADED).with("node", node.self());
+            case STORAGE_FULL -> Failure.of(Failure.Kind.STORAGE_FULL).with("node", node.self());
+        };
+    }
+
+    /**
+     * Whether enough nodes hold the write for this command: another attempt may have required fewer, or counted fallbacks or other datacenters.
+     */
+    private boolean reaches(WriteAnswer answer, WriteCommand command) {
+        List<NodeId> holders = answer.report().acknowledged();
+        int far = command.localQuorum() ? datacenter.far(holders).size() : 0;
+        int owners = command.mode() == Mode.STRICT ? Math.max(command.w(), command.pw()) : command.pw();
+        return far == 0 && holders.size() >= command.w() && answer.report().primaries() >= owners;
+    }
+
+    private Result<WriteAnswer> unknown(Failure.Kind kind, String cause) {
+        return WriteAttempt.unknown(node.self(), kind, cause);
+    }
+
+    void whenDurable(CompletionStage<Storage.Durable> durable, Runnable then) {
+        Watched.whenComplete(durable, node.loop(), (done, failure) -> {
+            // A failed log has ended the process, or soon will. When its deadline passes, the client gets "unknown",
+            // which is true.
+            if (failure == null || local.rules().failedCommitIsDurable()) {
+                then.run();
+            }
+        });
+    }
+
+    /** A retry that waits for its first attempt, or for the disk, but not beyond its own deadline. */
+    private final class Follower implements Consumer<Result<WriteAnswer>> {
+        private final WriteCommand command;
+        private final Consumer<Result<WriteAnswer>> done;
+        private final DeadlineWheel.Handle timer;
+        private boolean ended;
+
+        Follower(WriteCommand command, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+            this.command = command;
+            this.done = done;
+            this.timer = node.timers()
+                    .after(
+                            timeout,
+                            () -> accept(unknown(Failure.Kind.DEADLINE, "an earlier attempt is still under way")));
+        }
+
+        @Override
+        public void accept(Result<WriteAnswer> result) {
+            if (!ended) {
+                ended = true;
+                timer.cancel();
+                boolean tooFew = result.match(answer -> !reaches(answer, command), failure -> false);
+                done.accept(
+                        tooFew
+                                ? unknown(Failure.Kind.QUORUM_NOT_MET, "an earlier attempt required fewer replicas")
+                                : result);
+            }
+        }
+    }
+}
