@@ -90,7 +90,7 @@ final class DataDirectory {
                 run("chattr", "+C", folder.toString());
             }
         }
-        Path data = directory.resolve("lmdb").resolve(LmdbFile.NAME);
+        Path data = LmdbFile.in(directory);
         Path shown = Files.exists(data) ? data : directory;
         String attributes = run("lsattr", "-d", shown.toString());
         if (attributes.split(" ", 2)[0].contains("C")) {

@@ -79,7 +79,7 @@ final class DataFileCheck {
     }
 
     TreeRecord tree(Table table) {
-        return catalog.getOrDefault(Bytes.utf8(MainEnvironment.nameOf(table)), TreeRecord.EMPTY);
+        return catalog.getOrDefault(TreePages.nameOf(table), TreeRecord.empty());
     }
 
     /** Whether records lie in this file, as they do before their conversion. Of the three signs of that, one may be damaged. */
@@ -96,14 +96,14 @@ final class DataFileCheck {
 
     /** Such a file may have tables that a copy would leave out. */
     boolean isOfLaterRelease() {
-        return Fact.FORMAT.in(facts) % LmdbTables.SEVERAL_LOOPS > Feature.LATEST_LEVEL;
+        return Fact.levelIn(facts) > Feature.LATEST_LEVEL;
     }
 
     private void run() throws IOException {
         List<Snapshot> snapshots = pages.snapshots();
         Snapshot present = snapshots.get(0);
         readFacts(present);
-        Bytes entry = facts.get(TableSums.KEY);
+        Bytes entry = StoredSums.entryAmong(facts);
         StoredSums stored = entry == null ? null : StoredSums.decode(entry);
         if (entry != null && stored == null) {
             findings.add("its checksums are damaged");
@@ -138,16 +138,17 @@ final class DataFileCheck {
     private void readFacts(Snapshot snapshot) throws IOException {
         TreeWalk ofCatalog = new TreeWalk(pages, Bytes::compareTo, IS_DATABASE);
         TreeRecord found = ofCatalog.read(snapshot.catalog().root(), (name, entry) -> {
-            if (entry.overflows() || entry.valueBytes() != TreeRecord.BYTES) {
+            TreeRecord listed = TreeRecord.in(entry);
+            if (listed == null) {
                 throw new DamagedTreeException("the list of its tables is damaged");
             }
-            catalog.put(name, TreeRecord.at(entry.page(), entry.valueAt()));
+            catalog.put(name, listed);
         });
         if (found.entries() != snapshot.catalog().entries()) {
             throw new DamagedTreeException("the list of its tables is incomplete");
         }
         accept("the list of its tables", ofCatalog, snapshot.catalog(), found);
-        TreeRecord tree = catalog.get(Bytes.utf8(MainEnvironment.FACTS));
+        TreeRecord tree = catalog.get(TreePages.nameOfFacts());
         if (tree == null) {
             // LMDB creates the databases of a new file one by one, and this one last.
             if (catalog.values().stream().anyMatch(other -> other.entries() != 0)) {
@@ -158,7 +159,7 @@ final class DataFileCheck {
         TreeWalk walk = new TreeWalk(pages);
         try {
             TreeRecord read = walk.read(tree.root(), (key, entry) -> {
-                if (!isSetAside(key)) {
+                if (!SetAsidePages.isKey(key)) {
                     facts.put(key, Bytes.copyOf(pages.value(entry)));
                 }
             });
@@ -166,15 +167,11 @@ final class DataFileCheck {
             mayLackFacts = read.entries() != tree.entries();
         } catch (IOException damaged) {
             // Their keys are the last ones, so all facts have been read.
-            if (!isSetAside(walk.reached())) {
+            if (!SetAsidePages.isKey(walk.reached())) {
                 throw new DamagedTreeException("in the manifest, " + damaged.getMessage());
             }
             findings.add("among the pages that are set aside, " + damaged.getMessage());
         }
-    }
-
-    private static boolean isSetAside(Bytes key) {
-        return key.utf8().startsWith(SetAsidePages.KEY_PREFIX);
     }
 
     /** A damaged number in a meta page can make the transaction before the last one pass for it. */
@@ -185,7 +182,8 @@ final class DataFileCheck {
         } catch (IOException unneeded) {
             return;
         }
-        StoredSums theirs = StoredSums.decode(ofOther.facts.getOrDefault(TableSums.KEY, Bytes.EMPTY));
+        Bytes entry = StoredSums.entryAmong(ofOther.facts);
+        StoredSums theirs = entry == null ? null : StoredSums.decode(entry);
         if (theirs != null && theirs.transaction() == stored.transaction() + 1 && theirs.starts() >= stored.starts()) {
             throw new DamagedTreeException("its meta pages hide transaction " + theirs.transaction());
         }
@@ -201,9 +199,9 @@ final class DataFileCheck {
 
     private void checkTable(Table table) throws IOException {
         TreeRecord tree = tree(table);
-        String name = "table " + MainEnvironment.nameOf(table);
+        String name = "table " + TreePages.nameOf(table).utf8();
         if (table == Table.DATA) {
-            if (!holdsRecords() && !tree.equals(TreeRecord.EMPTY)) {
+            if (!holdsRecords() && !tree.equals(TreeRecord.empty())) {
                 findings.add("the figures of " + name + " are wrong");
             }
             return;

@@ -9,17 +9,12 @@ import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.lmdbjava.LmdbException;
-import org.lmdbjava.Txn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +28,8 @@ final class DataFileRepair {
     /** An empty file beside {@code data.mdb}, which makes the next start read all tables in full. */
     private static final String CHECK_ALL = "check";
 
-    private static final int ENTRIES_OF_A_TRANSACTION = 16_384;
-
     private final Path file;
     private final long mapBytes;
-    private final List<TableMutation> unwritten = new ArrayList<>();
-    private final MutationWriter writer = new MutationWriter();
 
     DataFileRepair(Path file, long mapBytes) {
         this.file = file;
@@ -66,7 +57,7 @@ final class DataFileRepair {
      */
     Map<Table, Long> prepare(boolean thorough) throws IOException {
         if (LmdbFile.isAbsentOrEmpty(file)) {
-            return sumsOfEmptyTables();
+            return TableSums.ofEmptyTables();
         }
         FileHeader header = LmdbFile.header(file);
         Path asked = file.resolveSibling(CHECK_ALL);
@@ -82,15 +73,6 @@ final class DataFileRepair {
             Files.deleteIfExists(asked);
             return check.sums();
         }
-    }
-
-    private static Map<Table, Long> sumsOfEmptyTables() {
-        Map<Table, Long> sums = new EnumMap<>(Table.class);
-        for (Table table : Table.values()) {
-            sums.put(table, 0L);
-        }
-        sums.remove(Table.DATA);
-        return sums;
     }
 
     private DataFileCheck check(TreePages pages, FileHeader header, boolean thorough) {
@@ -113,17 +95,13 @@ final class DataFileRepair {
         if (check.holdsRecords() || check.isOfLaterRelease()) {
             throw beyondRepair(header, findings);
         }
-        Path folder = file.resolveSibling(TablesCopy.FOLDER);
+        Path folder = TablesCopy.folderBeside(file);
         TablesCopy.deleteBeside(file);
         try {
-            MainEnvironment copy = new MainEnvironment(DataDirectory.create(folder), mapBytes, false);
-            try {
+            try (RepairedFile copy = new RepairedFile(DataDirectory.create(folder), mapBytes)) {
                 fill(copy, pages, check);
-                copy.extendAndSync(folder.resolve(LmdbFile.NAME));
-            } finally {
-                copy.close();
             }
-            Files.move(folder.resolve(LmdbFile.NAME), file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(LmdbFile.ofEnvironment(folder), file, StandardCopyOption.ATOMIC_MOVE);
             DiskLogFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
         } catch (IOException | LmdbException failure) {
             throw new IOException(
@@ -140,38 +118,16 @@ final class DataFileRepair {
                 findings);
     }
 
-    private void fill(MainEnvironment copy, TreePages pages, DataFileCheck check) throws IOException {
-        copy.sums.beginWith(sumsOfEmptyTables());
-        long lostTables = Fact.LOST_TABLES.in(check.facts());
+    private static void fill(RepairedFile copy, TreePages pages, DataFileCheck check) throws IOException {
         for (Table table : Table.values()) {
-            if (check.lostTables().contains(table)) {
-                lostTables |= Fact.bitOf(table);
-            } else if (table != Table.DATA) {
+            if (table != Table.DATA && !check.lostTables().contains(table)) {
                 var unused = new TreeWalk(pages)
                         .read(
                                 check.tree(table).root(),
                                 (key, entry) ->
-                                        add(copy, new TableMutation(table, key, Bytes.copyOf(pages.value(entry)))));
+                                        copy.add(new TableMutation(table, key, Bytes.copyOf(pages.value(entry)))));
             }
         }
-        try (Txn<ByteBuffer> txn = copy.env.txnWrite()) {
-            unwritten.forEach(change -> writer.write(copy, txn, change));
-            check.facts()
-                    .forEach((key, value) ->
-                            copy.facts.put(txn, MainEnvironment.direct(key), MainEnvironment.direct(value)));
-            Fact.LOST_TABLES.put(copy, txn, lostTables);
-            copy.sums.commit(copy, txn);
-        }
-    }
-
-    private void add(MainEnvironment copy, TableMutation entry) {
-        unwritten.add(entry);
-        if (unwritten.size() == ENTRIES_OF_A_TRANSACTION) {
-            try (Txn<ByteBuffer> txn = copy.env.txnWrite()) {
-                unwritten.forEach(change -> writer.write(copy, txn, change));
-                copy.sums.commit(copy, txn);
-            }
-            unwritten.clear();
-        }
+        copy.finish(check.facts(), check.lostTables());
     }
 }

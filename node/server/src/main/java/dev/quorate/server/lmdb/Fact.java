@@ -41,6 +41,11 @@ enum Fact {
                 : found.asReadOnlyBuffer().getLong();
     }
 
+    /** The stored format, which is the level of the ring, among entries that were read without LMDB. */
+    static long levelIn(Map<Bytes, Bytes> facts) {
+        return FORMAT.in(facts) % LmdbTables.SEVERAL_LOOPS;
+    }
+
     long get(MainEnvironment main, Txn<ByteBuffer> txn) {
         ByteBuffer found = main.facts.get(txn, MainEnvironment.direct(Bytes.utf8(key)));
         return found == null ? whenAbsent : found.order(ByteOrder.BIG_ENDIAN).getLong();

@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class LmdbFile {
-    static final String NAME = "data.mdb";
-
     private static final int META_BYTES = 152;
     private static final int MAGIC = 0xBEEFC0DE;
     private static final int VERSION = 1;
@@ -33,7 +31,12 @@ final class LmdbFile {
     private LmdbFile() {}
 
     static Path in(Path dataDirectory) {
-        return dataDirectory.resolve("lmdb").resolve(NAME);
+        return ofEnvironment(dataDirectory.resolve("lmdb"));
+    }
+
+    /** The data file of the LMDB environment that is opened on this folder. */
+    static Path ofEnvironment(Path folder) {
+        return folder.resolve("data.mdb");
     }
 
     private record Meta(long lastPage, long transaction, int pageBytes) {}

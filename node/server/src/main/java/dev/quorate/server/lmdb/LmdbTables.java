@@ -16,7 +16,6 @@ import dev.quorate.server.lmdb.runs.RunKind;
 import dev.quorate.server.lmdb.runs.RunStore;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
-import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -49,14 +48,15 @@ final class LmdbTables {
     /** Added to the format while META may have entries of several loops, so that releases with one loop refuse the data. */
     static final int SEVERAL_LOOPS = 1000;
 
-    static {
-        NativeLibraries.prepare();
+    /** Runs before a file that the manifest lists is opened at a start, and may change that file. */
+    interface RunPreparation {
+        void prepare(Path file, RunInfo run) throws IOException;
     }
 
     private final Path file;
     private final long mapBytes;
     private final boolean readAhead;
-    private final Salvage salvage;
+    private final RunPreparation preparation;
     private final OldTree oldTree;
     private final TableSizes sizes;
     private final NativeCalls calls = new NativeCalls();
@@ -81,10 +81,10 @@ final class LmdbTables {
     private final SetAsidePages setAside;
     private final MutationWriter writer = new MutationWriter();
 
-    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk, Salvage salvage)
+    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk, RunPreparation preparation)
             throws IOException {
-        this.salvage = salvage;
-        this.file = directory.resolve(LmdbFile.NAME);
+        this.preparation = preparation;
+        this.file = LmdbFile.ofEnvironment(directory);
         this.mapBytes = mapBytes;
         this.roomErrors = new LackOfRoom(directory);
         this.manifest = new Manifest(file);
@@ -103,27 +103,23 @@ final class LmdbTables {
     }
 
     /**
-     * The directory exists and is locked.
+     * The directory exists and is locked. LMDB trusts every page, so the caller has checked {@code data.mdb}.
      *
-     * @param reads decides, with the size of the file, whether the system reads ahead
+     * @param readAhead see {@link ReadAhead#isWanted}
+     * @param sums the {@link TableSums} that the check has found
      */
-    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads) throws IOException {
-        return open(directory, mapBytes, reads, RunDisk.REAL);
-    }
-
-    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk)
+    static LmdbTables open(
+            Path directory,
+            long mapBytes,
+            boolean readAhead,
+            Map<Table, Long> sums,
+            RunDisk disk,
+            RunPreparation preparation)
             throws IOException {
-        return open(directory, mapBytes, reads, disk, new Salvage(false));
-    }
-
-    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk, Salvage salvage)
-            throws IOException {
-        Path file = directory.resolve(LmdbFile.NAME);
-        Map<Table, Long> sums = new DataFileRepair(file, mapBytes).prepare(salvage.isWanted());
-        boolean readAhead = Reads.readAhead(reads, Files.exists(file) ? Files.size(file) : 0);
+        Path file = LmdbFile.ofEnvironment(directory);
         LmdbTables tables;
         try {
-            tables = new LmdbTables(directory, mapBytes, readAhead, disk, salvage);
+            tables = new LmdbTables(directory, mapBytes, readAhead, disk, preparation);
         } catch (LmdbException failure) {
             String message = "LMDB cannot open " + file + ": ";
             @Nullable Exception full = DiskSpace.lackOfRoom(directory, failure);
@@ -169,7 +165,7 @@ final class LmdbTables {
         Path runFile = runs.file(info.id());
         if (!runs.isInUse()) {
             // Only the runs of the manifest are opened before then.
-            salvage.makeReadable(runFile, info);
+            preparation.prepare(runFile, info);
         }
         try {
             return RunFile.open(runFile, info);

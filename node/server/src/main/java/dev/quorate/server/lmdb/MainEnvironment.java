@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.system.DamageAdvice;
+import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -34,6 +35,10 @@ final class MainEnvironment {
     private static final EnvFlags[] READ_AHEAD = {EnvFlags.MDB_NOTLS};
     private static final EnvFlags[] NO_READ_AHEAD = {EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD};
 
+    static {
+        NativeLibraries.prepare();
+    }
+
     final Env<ByteBuffer> env;
     final Dbi<ByteBuffer> facts;
     final TableSums sums = new TableSums();
@@ -53,7 +58,7 @@ final class MainEnvironment {
                     .open(directory.toFile(), FILE_MODE, readAhead ? READ_AHEAD : NO_READ_AHEAD);
         }
         try {
-            this.fileKey = Files.readAttributes(directory.resolve(LmdbFile.NAME), BasicFileAttributes.class)
+            this.fileKey = Files.readAttributes(LmdbFile.ofEnvironment(directory), BasicFileAttributes.class)
                     .fileKey();
             for (Table table : Table.values()) {
                 databases.put(table, env.openDbi(nameOf(table), DbiFlags.MDB_CREATE));

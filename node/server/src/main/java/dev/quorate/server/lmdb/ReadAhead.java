@@ -27,6 +27,18 @@ final class ReadAhead {
         this.file = file;
     }
 
+    /**
+     * Whether a page fault should load the neighbouring pages too, when the file is opened. If the file fits into memory, that soon has it cached after a
+     * start. If it does not, each read of a record would load megabytes and drop them unread.
+     */
+    static boolean isWanted(StorageConfig.ReadMode mode, long fileBytes) {
+        return switch (mode) {
+            case LOOP -> true;
+            case POOL -> false;
+            case AUTO -> PageCache.holds(fileBytes);
+        };
+    }
+
     void set(boolean on) {
         if (unavailable) {
             return;
@@ -54,10 +66,11 @@ final class ReadAhead {
     private boolean advise(boolean on) throws IOException {
         String inode = " " + inode() + " ";
         String path = " " + file.toRealPath();
+        String name = String.valueOf(file.getFileName());
         boolean advised = false;
         for (String line : Files.readAllLines(MAPS, StandardCharsets.ISO_8859_1)) {
             // A path beyond ASCII reads differently here, and an overlay file system may show another inode.
-            if (line.endsWith(path) || (line.endsWith(LmdbFile.NAME) && line.contains(inode))) {
+            if (line.endsWith(path) || (line.endsWith(name) && line.contains(inode))) {
                 int dash = line.indexOf('-');
                 long start = Long.parseUnsignedLong(line, 0, dash, 16);
                 long end = Long.parseUnsignedLong(line, dash + 1, line.indexOf(' '), 16);

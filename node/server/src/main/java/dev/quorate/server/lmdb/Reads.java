@@ -63,18 +63,6 @@ final class Reads {
         reconsider();
     }
 
-    /**
-     * Whether a fault should bring in what lies around the page as well. Where all finds room, that soon has the file in memory after a
-     * start; where it does not, each read of a record would move megabytes, to drop them unread. LMDB takes it when it opens; see {@link ReadAhead} for later.
-     */
-    static boolean readAhead(StorageConfig.ReadMode mode, long fileBytes) {
-        return switch (mode) {
-            case LOOP -> true;
-            case POOL -> false;
-            case AUTO -> PageCache.holds(fileBytes);
-        };
-    }
-
     /** From any thread. */
     boolean onLoop() {
         return onLoop && !warmingUp;

@@ -13,7 +13,7 @@ import org.lmdbjava.Txn;
  */
 final class SetAsidePages {
     /** The last keys of their table, and the only ones whose values have pages of their own. */
-    static final String KEY_PREFIX = "set-aside-";
+    private static final String KEY_PREFIX = "set-aside-";
 
     /** Left free whenever space is set aside: to use it takes a transaction, which copies a few pages itself. */
     private static final int LOOSE_PAGES = 32;
@@ -27,6 +27,10 @@ final class SetAsidePages {
     SetAsidePages(TableSizes sizes, FileGrowth growth) {
         this.sizes = sizes;
         this.growth = growth;
+    }
+
+    static boolean isKey(Bytes key) {
+        return key.utf8().startsWith(KEY_PREFIX);
     }
 
     /** Also leaves a few pages free, which the smallest transactions need. */

@@ -101,10 +101,10 @@ final class SharedStorage {
         }
         LogFiles logFiles = logDisk.apply(realFiles);
         // The first segment of a new log takes the disk a while: meanwhile LMDB is loaded and opened.
-        boolean isNew = logFiles.names().isEmpty() && !Files.exists(lmdbDirectory.resolve(LmdbFile.NAME));
+        boolean isNew = logFiles.names().isEmpty() && !Files.exists(LmdbFile.ofEnvironment(lmdbDirectory));
         CompletableFuture<CommitLog.Recovery> newLog = isNew ? createLog(logFiles) : null;
         try {
-            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads(), runDisk, salvage);
+            this.tables = CheckedTables.open(lmdbDirectory, mapBytes(), config.reads(), runDisk, salvage);
         } catch (IOException | RuntimeException failure) {
             if (newLog != null) {
                 // Its writes must end before the directory is released.
@@ -155,7 +155,7 @@ final class SharedStorage {
             log.checkpointed(tables.checkpoint());
             flusher.setFirstSpaceAside();
             room.look();
-            this.space = new SpaceKeeper(this, this::fatal);
+            this.space = new SpaceKeeper(config, disk, tables, log, room, merger, new FlushesOfLoops(), this::fatal);
             space.start();
             flusher.start();
             tables.runs().suspect(salvage.damagedRuns());
@@ -170,7 +170,7 @@ final class SharedStorage {
 
     /** In place of a lost file, LMDB would create an empty one, and the node would answer as if it had never had a record. */
     private void requireDataFile(Path lmdbDirectory) throws IOException {
-        Path file = lmdbDirectory.resolve(LmdbFile.NAME);
+        Path file = LmdbFile.ofEnvironment(lmdbDirectory);
         boolean wasUsed = Files.exists(config.directory().resolve(IdentityFile.NAME))
                 || Files.exists(lmdbDirectory.resolve(RunFolder.NAME));
         if (wasUsed && LmdbFile.isAbsentOrEmpty(file)) {
@@ -304,6 +304,18 @@ final class SharedStorage {
         @Override
         public void failed(Throwable cause) {
             fatal("flush to LMDB", cause);
+        }
+    }
+
+    private final class FlushesOfLoops implements SpaceKeeper.Flushes {
+        @Override
+        public long flushedLsn() {
+            return flushedLsn;
+        }
+
+        @Override
+        public void flushSoon() {
+            loops.stream().findFirst().ifPresent(LmdbStorage::flushSoon);
         }
     }
 

@@ -16,6 +16,7 @@ import dev.quorate.server.lmdb.runs.RunRange;
 import dev.quorate.server.lmdb.runs.RunReader;
 import dev.quorate.server.lmdb.runs.RunStore;
 import dev.quorate.server.lmdb.runs.ValueGarbage;
+import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.system.Daemons;
 import java.util.Collections;
@@ -56,7 +57,20 @@ final class SpaceKeeper implements MergeAdvisor {
 
     private static final int LONGEST_ESTIMATE_SECONDS = 60;
 
-    private final SharedStorage storage;
+    /** A compaction merges only runs, so it waits until the writes before it are flushed. Any thread may call. */
+    interface Flushes {
+        /** The checkpoint whose records all readers can see. */
+        long flushedLsn();
+
+        /** Flushes the memory tables of all loops, unless a flush is under way. */
+        void flushSoon();
+    }
+
+    private final StorageConfig config;
+    private final DiskSpace disk;
+    private final LmdbTables tables;
+    private final CommitLog log;
+    private final Flushes flushes;
     private final RunStore runs;
     private final Headroom room;
     private final Merger merger;
@@ -83,11 +97,23 @@ final class SpaceKeeper implements MergeAdvisor {
     private long nextLimitsNanos = windowNanos;
     private long nextSpareNanos = windowNanos;
 
-    SpaceKeeper(SharedStorage storage, FatalErrors fatalErrors) {
-        this.storage = storage;
-        this.runs = storage.tables.runs();
-        this.room = storage.room;
-        this.merger = storage.merger;
+    SpaceKeeper(
+            StorageConfig config,
+            DiskSpace disk,
+            LmdbTables tables,
+            CommitLog log,
+            Headroom room,
+            Merger merger,
+            Flushes flushes,
+            FatalErrors fatalErrors) {
+        this.config = config;
+        this.disk = disk;
+        this.tables = tables;
+        this.log = log;
+        this.flushes = flushes;
+        this.runs = tables.runs();
+        this.room = room;
+        this.merger = merger;
         this.reader = runs.newReader();
         this.compactions = new Compactions(runs::root, System.nanoTime());
         this.fatalErrors = fatalErrors;
@@ -106,7 +132,7 @@ final class SpaceKeeper implements MergeAdvisor {
 
     /** From any thread: compacts all that was committed before. */
     void compact() {
-        compactions.request(storage.log.appendedLsn());
+        compactions.request(log.appendedLsn());
         LockSupport.unpark(thread);
     }
 
@@ -115,7 +141,7 @@ final class SpaceKeeper implements MergeAdvisor {
         KeyHash first = RunReader.firstOf(hashes);
         KeyHash last = RunReader.lastOf(hashes);
         if (bytes > 0 && first != null && last != null && runs.isInUse()) {
-            compactions.removed(first, last, bytes, storage.log.appendedLsn(), System.nanoTime());
+            compactions.removed(first, last, bytes, log.appendedLsn(), System.nanoTime());
         }
     }
 
@@ -142,7 +168,7 @@ final class SpaceKeeper implements MergeAdvisor {
         if (conversion != null) {
             return conversion.waitsFor();
         }
-        boolean flushWaits = room.isUsedUp() && compactions.awaitedLsn(System.nanoTime()) > storage.flushedLsn();
+        boolean flushWaits = room.isUsedUp() && compactions.awaitedLsn(System.nanoTime()) > flushes.flushedLsn();
         return flushWaits ? Objects.requireNonNullElse(room.shortage(), "") : "";
     }
 
@@ -152,9 +178,8 @@ final class SpaceKeeper implements MergeAdvisor {
 
     /** From any thread, cheap. */
     FileUsage usage() {
-        LmdbTables tables = storage.tables;
         RunRange root = runs.root();
-        long logBytes = storage.log.segments() * storage.config.segmentBytes();
+        long logBytes = log.segments() * config.segmentBytes();
         long spareBytes = room.spare().bytes();
         return new FileUsage(
                 tables.sizes().liveMainBytes()
@@ -223,7 +248,7 @@ final class SpaceKeeper implements MergeAdvisor {
             compactions.skip(
                     merge.range(),
                     "a merge needs up to %d MiB in %s. Next: free or add disk space there"
-                            .formatted(mib, storage.disk.directory()));
+                            .formatted(mib, disk.directory()));
         }
         return true;
     }
@@ -259,12 +284,12 @@ final class SpaceKeeper implements MergeAdvisor {
         if (passEnds) {
             compactions.end(nanos);
         }
-        if (compactions.awaitedLsn(nanos) > storage.flushedLsn()) {
-            storage.loops.stream().findFirst().ifPresent(LmdbStorage::flushSoon);
+        if (compactions.awaitedLsn(nanos) > flushes.flushedLsn()) {
+            flushes.flushSoon();
         }
         boolean isShort = room.shortage() != null;
         compactions.beginIfDue(
-                new Compactions.StoreCondition(nanos, storage.flushedLsn(), isShort, idle, garbageOfRuns()));
+                new Compactions.StoreCondition(nanos, flushes.flushedLsn(), isShort, idle, garbageOfRuns()));
         setStalePart(idle || isShort ? IDLE_STALE_PART : stalePart(usage().liveBytes(), room.limitBytes()));
         merger.wake();
         checkLimits(nanos);
@@ -272,7 +297,7 @@ final class SpaceKeeper implements MergeAdvisor {
     }
 
     private boolean isIdle(long nanos) {
-        long lsn = storage.log.appendedLsn();
+        long lsn = log.appendedLsn();
         boolean active = lsn - windowLsn >= IDLE_BATCHES;
         if (active || nanos - windowNanos >= IDLE_NANOS) {
             wasIdle = !active;
@@ -326,19 +351,20 @@ final class SpaceKeeper implements MergeAdvisor {
 
     /** Room to flush two memory tables, and then for the largest merge. A node with few runs has little to free, and keeps little. */
     static long spareBytes(RunRange root, long tableBytes, long diskBytes) {
-        long flushes = Math.min(2 * tableBytes, root.fileBytes() / 2);
+        long ofFlushes = Math.min(2 * tableBytes, root.fileBytes() / 2);
         long ofValues = root.values().runs().stream()
                 .mapToLong(file -> file.info().fileBytes())
                 .max()
                 .orElse(0);
-        return Math.min(flushes + Math.max(ofValues, CompactionPass.largestMergeBytes(root, flushes)), diskBytes / 4);
+        return Math.min(
+                ofFlushes + Math.max(ofValues, CompactionPass.largestMergeBytes(root, ofFlushes)), diskBytes / 4);
     }
 
     /** @param mayShrink false under load, where the largest range changes with each merge */
     private void keepSpare(long nanos, boolean mayShrink) {
         SpareFile spare = room.spare();
         spare.measure();
-        long wanted = spareBytes(runs.root(), merger.policy().tableBytes(), storage.disk.totalBytes());
+        long wanted = spareBytes(runs.root(), merger.policy().tableBytes(), disk.totalBytes());
         if (room.lacksSpare()) {
             restoreSpare(wanted, nanos);
             return;
@@ -353,7 +379,7 @@ final class SpaceKeeper implements MergeAdvisor {
     private void restoreSpare(long wanted, long nanos) {
         room.spareNeeds(wanted);
         boolean merges = compactions.current() != null || merger.awaitingBytes() > 0;
-        boolean fits = storage.disk.measure() + room.spare().bytes() >= (merges ? 2 : 1) * wanted;
+        boolean fits = disk.measure() + room.spare().bytes() >= (merges ? 2 : 1) * wanted;
         spareWaitsForMerges = fits && nanos - nextSpareNanos >= 0;
         if (spareWaitsForMerges && merger.running().isEmpty()) {
             room.resizeSpare(wanted);

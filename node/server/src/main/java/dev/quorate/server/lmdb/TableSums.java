@@ -21,7 +21,7 @@ import org.lmdbjava.Txn;
  * </pre>
  */
 final class TableSums {
-    static final Bytes KEY = Bytes.utf8("checksums");
+    private static final Bytes KEY = Bytes.utf8("checksums");
 
     /**
      * The stored entry.
@@ -30,6 +30,11 @@ final class TableSums {
      * @param sums without the tables that no start has read in full since an earlier release wrote them
      */
     record StoredSums(long transaction, List<Long> facts, Map<Table, Long> sums) {
+        /** The undecoded entry among facts that were read without LMDB; null if the file has none. */
+        static @Nullable Bytes entryAmong(Map<Bytes, Bytes> facts) {
+            return facts.get(KEY);
+        }
+
         /** Null if the entry is damaged. */
         static @Nullable StoredSums decode(Bytes stored) {
             int end = stored.length() - Integer.BYTES;
@@ -85,6 +90,15 @@ final class TableSums {
         crc.update(key.unsafeArray(), 0, key.length());
         crc.update(value.duplicate());
         return crc.getValue();
+    }
+
+    static Map<Table, Long> ofEmptyTables() {
+        Map<Table, Long> sums = new EnumMap<>(Table.class);
+        for (Table table : Table.values()) {
+            sums.put(table, 0L);
+        }
+        sums.remove(Table.DATA);
+        return sums;
     }
 
     /** Call before the first change, with the sums of the file's present tables. */

@@ -27,7 +27,7 @@ import org.lmdbjava.Txn;
  * are copied again, and only the last step holds them up. For one thread and one attempt.
  */
 final class TablesCopy {
-    static final String FOLDER = "next";
+    private static final String FOLDER = "next";
 
     private static final long STEP_BYTES = 4 << 20;
 
@@ -51,13 +51,18 @@ final class TablesCopy {
     TablesCopy(LmdbTables tables) {
         this.tables = tables;
         this.source = tables.environment();
-        this.folder = tables.file().resolveSibling(FOLDER);
+        this.folder = folderBeside(tables.file());
         unfinished.remove(Table.DATA);
+    }
+
+    /** Where a copy is written until it takes the place of the file. */
+    static Path folderBeside(Path file) {
+        return file.resolveSibling(FOLDER);
     }
 
     /** Deletes what is left of a copy. */
     static void deleteBeside(Path file) throws IOException {
-        Path folder = file.resolveSibling(FOLDER);
+        Path folder = folderBeside(file);
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.list(folder)) {
                 for (Path each : files.toList()) {
@@ -109,7 +114,7 @@ final class TablesCopy {
             }
             finish(copy);
             tables.runs().disk().reached("copied all tables");
-            tables.install(copy, folder.resolve(LmdbFile.NAME));
+            tables.install(copy, LmdbFile.ofEnvironment(folder));
         }
         return true;
     }
@@ -186,7 +191,7 @@ final class TablesCopy {
             copy.sums.beginWith(source.sums.known());
             copy.sums.commit(copy, to);
         }
-        copy.extendAndSync(folder.resolve(LmdbFile.NAME));
+        copy.extendAndSync(LmdbFile.ofEnvironment(folder));
     }
 
     private ByteBuffer direct(Bytes bytes) {

@@ -47,8 +47,16 @@ final class TreePages implements AutoCloseable {
 
     /** All that LMDB stores about a tree. */
     record TreeRecord(int flags, TreeRoot root, long branches, long leaves, long overflows, long entries) {
-        static final int BYTES = 48;
-        static final TreeRecord EMPTY = new TreeRecord(0, new TreeRoot(-1, 0), 0, 0, 0, 0);
+        private static final int BYTES = 48;
+
+        static TreeRecord empty() {
+            return new TreeRecord(0, new TreeRoot(-1, 0), 0, 0, 0, 0);
+        }
+
+        /** The value of an entry of the catalog; null if the entry cannot hold one. */
+        static @Nullable TreeRecord in(PageNode entry) {
+            return entry.overflows() || entry.valueBytes() != BYTES ? null : at(entry.page(), entry.valueAt());
+        }
 
         static TreeRecord at(ByteBuffer bytes, int offset) {
             return new TreeRecord(
@@ -96,14 +104,26 @@ final class TreePages implements AutoCloseable {
         }
     }
 
+    private final Path path;
     private final RandomAccessFile file;
     private final long fileBytes;
     private final int pageBytes;
 
     TreePages(Path path, int pageBytes) throws IOException {
+        this.path = path;
         this.fileBytes = Files.size(path);
         this.file = new RandomAccessFile(path.toFile(), "r");
         this.pageBytes = pageBytes;
+    }
+
+    /** The key of this table's tree in the catalog. */
+    static Bytes nameOf(Table table) {
+        return Bytes.utf8(MainEnvironment.nameOf(table));
+    }
+
+    /** The key in the catalog of the tree that holds each {@link Fact} and the manifest. */
+    static Bytes nameOfFacts() {
+        return Bytes.utf8(MainEnvironment.FACTS);
     }
 
     private ByteBuffer meta() throws IOException {
@@ -135,7 +155,7 @@ final class TreePages implements AutoCloseable {
 
     /** Not during a write. */
     TreeRoot records() throws IOException {
-        Bytes name = Bytes.utf8(MainEnvironment.nameOf(Table.DATA));
+        Bytes name = nameOf(Table.DATA);
         for (long leaf : leaves(TreeRoot.at(meta(), CATALOG_AT), name, name, Bytes::compareTo)) {
             for (PageNode entry : entries(leaf)) {
                 if (entry.key().equals(name)) {
@@ -143,7 +163,7 @@ final class TreePages implements AutoCloseable {
                 }
             }
         }
-        throw new IOException(LmdbFile.NAME + " has no table of records");
+        throw new IOException(path.getFileName() + " has no table of records");
     }
 
     /** In the order of their keys, from the leaf on which a search for {@code first} ends to that for {@code last}. Reads only branches. */

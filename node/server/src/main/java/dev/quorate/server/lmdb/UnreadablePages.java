@@ -29,9 +29,10 @@ public final class UnreadablePages {
     public static Throwable explain(Path dataDirectory, Throwable failure) {
         if (Watched.errorIn(failure) instanceof InternalError fault
                 && String.valueOf(fault.getMessage()).contains("unsafe memory access")) {
-            Path runs = LmdbFile.in(dataDirectory).resolveSibling(RunFolder.NAME);
+            Path file = LmdbFile.in(dataDirectory);
+            Path runs = file.resolveSibling(RunFolder.NAME);
             return new CorruptStorageException(
-                    "the system cannot deliver a page of a file in " + runs + ", or of " + LmdbFile.NAME
+                    "the system cannot deliver a page of a file in " + runs + ", or of " + file.getFileName()
                             + " beside it: the disk reports an error, or the file was shortened. Next: check the disk and"
                             + " the kernel's log, and start the node again. If it ends like this again, "
                             + DamageAdvice.SALVAGE,

@@ -8,6 +8,7 @@ import dev.quorate.server.lmdb.runs.MergePolicy;
 import dev.quorate.server.lmdb.runs.RangeId;
 import dev.quorate.server.lmdb.runs.RunDisk;
 import dev.quorate.server.lmdb.runs.RunRange;
+import dev.quorate.server.lmdb.runs.RunReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,11 +51,11 @@ class CompactionsTest {
     @Test
     void newKeysAreLiveAndOverwritesAreNot() throws IOException {
         runs.flush(IntStream.range(KEYS, 2 * KEYS), 100, 0);
-        assertThat(runs.liveShare()).isEqualTo(1);
+        assertThat(liveShare()).isEqualTo(1);
         runs.flush(IntStream.range(0, KEYS), 100, 0);
-        assertThat(runs.liveShare()).isBetween(0.63, 0.70);
-        runs.flush(IntStream.range(0, 2 * KEYS), ModelledRuns.REMOVED, 0);
-        assertThat(runs.liveShare()).isZero();
+        assertThat(liveShare()).isBetween(0.63, 0.70);
+        runs.flushDeletes(IntStream.range(0, 2 * KEYS), 0);
+        assertThat(liveShare()).isZero();
     }
 
     @Test
@@ -155,13 +156,13 @@ class CompactionsTest {
     }
 
     private void remove(int keys) throws IOException {
-        runs.flush(IntStream.range(0, keys), ModelledRuns.REMOVED, 0);
+        runs.flushDeletes(IntStream.range(0, keys), 0);
     }
 
     private void look(boolean isShort, boolean isIdle) {
         nanos += MINUTE;
         compactions.beginIfDue(
-                new Compactions.StoreCondition(nanos, runs.tables.checkpoint(), isShort, isIdle, 1 - runs.liveShare()));
+                new Compactions.StoreCondition(nanos, runs.tables().checkpoint(), isShort, isIdle, 1 - liveShare()));
     }
 
     /** Returns the ranges that the pass merged. */
@@ -174,5 +175,10 @@ class CompactionsTest {
         assertThat(compactions.isAtEnd()).isTrue();
         compactions.end(nanos);
         return merged;
+    }
+
+    private double liveShare() {
+        RunReader reader = runs.tables().runs().newReader();
+        return reader.read(root -> LiveShare.of(root, reader));
     }
 }

@@ -68,7 +68,7 @@ class ConversionIT {
             int[] versions = new int[keys];
             storage.allowRuns();
             serveUntil(storage, versions, tables -> tables.runs().root().fileBytes() > before / 5);
-            storage.halt();
+            EngineAccess.halt(storage);
             storage = open(measured);
             serveUntil(storage, versions, LmdbTables::isTreeEmpty);
             for (int number = 0; number < keys; number += 1 + number / HOT_KEYS % 7) {
@@ -93,7 +93,7 @@ class ConversionIT {
             for (int left = Math.min(HOT_KEYS, MIB / VALUE_BYTES); left > 0; left--, keys++) {
                 batch.andPut(Table.DATA, key(keys), value(keys, 0));
             }
-            storage.shared().tables.commit(batch.changes(), null);
+            EngineAccess.tablesOf(storage).commit(batch.changes(), null);
         }
         return keys;
     }
@@ -114,10 +114,10 @@ class ConversionIT {
                     }
                     random.ints(5, 0, versions.length).forEach(number -> assertHas(storage, number, versions[number]));
                     assertThat(fatal).isNotDone();
-                    assertThat(storage.shared().room.shortage())
+                    assertThat(EngineAccess.roomOf(storage).shortage())
                             .as("why puts are refused")
                             .isNull();
-                    return done.test(storage.shared().tables);
+                    return done.test(EngineAccess.tablesOf(storage));
                 });
     }
 
@@ -240,7 +240,7 @@ class ConversionIT {
                 StorageConfig.ReadMode.POOL,
                 2,
                 Duration.ofSeconds(30));
-        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause), disk);
+        return EngineAccess.open(config, loop, (what, cause) -> fatal.complete(cause), disk);
     }
 
     private static boolean succeeds(String... command) throws IOException, InterruptedException {

@@ -108,7 +108,7 @@ class ConversionLawTest {
     }
 
     private void checkImage(Path image) throws IOException {
-        boolean copying = Files.exists(image.resolve(TablesCopy.FOLDER));
+        boolean copying = Files.exists(TablesCopy.folderBeside(LmdbFile.ofEnvironment(image)));
         try (ConversionWorld started = world().startedOn(image)) {
             started.check();
             if (copying || started.random.nextInt(10) == 0) {

@@ -84,7 +84,7 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
         FatalErrors fatal = (what, cause) -> {
             throw new AssertionError(what, cause);
         };
-        tables = LmdbTables.open(directory, DISK_BYTES, StorageConfig.ReadMode.POOL, disk);
+        tables = TestTables.open(directory, DISK_BYTES, StorageConfig.ReadMode.POOL, disk);
         tables.recordStart(1);
         merger = new Merger(tables.runs(), policy, fatal);
         conversion = new Conversion(tables, merger, this, fatal);
@@ -139,7 +139,7 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
             MemoryTable table = new MemoryTable();
             table.apply(lsn, batch);
             table.freeze();
-            new RunFlush(List.of(table), lsn).writeTo(tables, Pace.FULL_SPEED);
+            EngineAccess.flush(table, lsn, tables);
         } else {
             tables.commit(batch.changes(), lsn);
         }
@@ -178,7 +178,7 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
         }
         assertThat(isConverted()).as("converted").isTrue();
         assertThat(conversion.report().progress()).isNull();
-        assertThat(directory.resolve(TablesCopy.FOLDER)).doesNotExist();
+        assertThat(TablesCopy.folderBeside(LmdbFile.ofEnvironment(directory))).doesNotExist();
         check();
     }
 

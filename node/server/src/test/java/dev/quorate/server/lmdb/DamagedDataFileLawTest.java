@@ -49,17 +49,17 @@ class DamagedDataFileLawTest {
     @BeforeEach
     void fill() throws IOException {
         directory = FastDirectory.create("damaged-data-file");
-        file = directory.resolve(LmdbFile.NAME);
+        file = LmdbFile.ofEnvironment(directory);
         SplittableRandom random = new SplittableRandom(1);
         int extentBytes;
         try (ModelledRuns runs = new ModelledRuns(directory, RunDisk.REAL)) {
-            runs.tables.setAside(600 << 10);
+            runs.tables().setAside(600 << 10);
             for (int round = 0; round < 6; round++) {
                 runs.flush(IntStream.range(10 * round, 10 * round + 15), 20, round == 0 ? 5000 : 50);
-                runs.tables.commit(changes(random).changes(), null);
+                runs.tables().commit(changes(random).changes(), null);
             }
-            content = contentOf(runs.tables);
-            extentBytes = (int) runs.tables.sizes().extentBytes();
+            content = contentOf(runs.tables());
+            extentBytes = (int) runs.tables().sizes().extentBytes();
         }
         try (InputStream in = Files.newInputStream(file)) {
             sound = in.readNBytes(extentBytes);
@@ -97,7 +97,7 @@ class DamagedDataFileLawTest {
     }
 
     private LmdbTables open() throws IOException {
-        return LmdbTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP);
+        return TestTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP);
     }
 
     @Test
@@ -156,7 +156,7 @@ class DamagedDataFileLawTest {
         try {
             tables = open();
         } catch (CorruptStorageException refused) {
-            assertThat(refused).as(damage).hasMessageContainingAll(LmdbFile.NAME, "Next: ");
+            assertThat(refused).as(damage).hasMessageContainingAll("data.mdb", "Next: ");
             outcomes.add("refused");
             return;
         }

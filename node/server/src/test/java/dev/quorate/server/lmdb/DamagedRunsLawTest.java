@@ -218,7 +218,7 @@ class DamagedRunsLawTest {
         destroyBlockOf(files, 1);
         destroyBlockOf(files, 2);
         CrashImages images = new CrashImages(directory, new SplittableRandom(1), image -> {
-            LmdbTables started = LmdbTables.open(image, MAP_BYTES, StorageConfig.ReadMode.POOL);
+            LmdbTables started = TestTables.open(image, MAP_BYTES, StorageConfig.ReadMode.POOL);
             try {
                 assertOnlyLost(started.runs().newReader(), HashSpans.NONE.complement(), 2, true);
             } finally {
@@ -363,7 +363,7 @@ class DamagedRunsLawTest {
     }
 
     private void open(RunDisk disk) throws IOException {
-        tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.POOL, disk);
+        tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.POOL, disk);
         tables.recordStart(1);
         reader = tables.runs().newReader();
         merger = new Merger(tables.runs(), MergePolicy.of(1 << 20, MAP_BYTES, 1), (what, cause) -> fatal.add(cause));

@@ -81,7 +81,7 @@ class FlusherTest {
 
     @Test
     void onlyTheLastTransactionStoresTheCheckpoint() throws IOException {
-        LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
+        LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         tables.recordStart(1);
         tables.commit(List.of(), null);
         assertThat(tables.checkpoint()).isZero();
@@ -99,7 +99,7 @@ class FlusherTest {
     /** LMDB lends pages out again two transactions after the one that freed them. */
     @Test
     void theNextTransactionUsesTheSpaceThatWasSetAside() throws IOException {
-        LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
+        LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         tables.recordStart(1);
         tables.setAside(MIB);
         fill(tables, 900);
@@ -113,7 +113,7 @@ class FlusherTest {
 
     @Test
     void scatteredRoomOfDeletionsCanBeSetAside() throws IOException {
-        LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
+        LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         tables.recordStart(1);
         List<TableMutation> filled = fill(tables, 3000);
         WriteBatch everySecond = new WriteBatch();
@@ -126,7 +126,7 @@ class FlusherTest {
         tables.setAside(MIB);
         assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB);
         assertThat(tables.close(1_000, List.of())).isTrue();
-        tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
+        tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB);
         tables.giveBack(MIB / 2);
         assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB / 2);
@@ -162,7 +162,7 @@ class FlusherTest {
     /** An error that more room would not cure. */
     @Test
     void anErrorOfLmdbIsReportedOnceAndEndsTheFlusher() throws Exception {
-        LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
+        LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         assertThat(tables.close(1_000, List.of())).isTrue();
         CompletableFuture<Throwable> failed = new CompletableFuture<>();
         Flusher flusher = new Flusher(tables, new DiskSpace(directory, 0, 0), new Flusher.Events() {

@@ -16,7 +16,7 @@ class HeadroomTest {
 
     @Test
     void deletingKeysIsAdvisedOnlyWhileDeletesWork() throws IOException {
-        LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
+        LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         Headroom room = new Headroom(new DiskSpace(directory, 0, 0), tables);
         room.refused(new IOException("no more"));
         assertThat(room.shortage()).contains("puts are refused", "no more", "delete keys");

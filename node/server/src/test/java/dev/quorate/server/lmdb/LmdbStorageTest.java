@@ -92,18 +92,14 @@ class LmdbStorageTest {
             assertThat(flagsOfMapping().contains(" rr ")).isEqualTo(mode == ReadMode.POOL);
             storage.close();
         }
-        assertThat(Reads.readAhead(ReadMode.AUTO, 0)).isTrue();
-        assertThat(Reads.readAhead(ReadMode.AUTO, Long.MAX_VALUE)).isFalse();
-        assertThat(PageCache.bytesAt("MemAvailable:", List.of("MemTotal: 9 kB", "MemAvailable:       2 kB")))
-                .isEqualTo(2048);
-        assertThat(PageCache.bytesAt("MemAvailable:", List.of("MemTotal: 9 kB")))
-                .isNegative();
+        assertThat(ReadAhead.isWanted(ReadMode.AUTO, 0)).isTrue();
+        assertThat(ReadAhead.isWanted(ReadMode.AUTO, Long.MAX_VALUE)).isFalse();
     }
 
     private String flagsOfMapping() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("/proc/self/smaps"));
         int mapping = 0;
-        while (!lines.get(mapping).endsWith("/lmdb/" + LmdbFile.NAME)) {
+        while (!lines.get(mapping).endsWith("/lmdb/data.mdb")) {
             mapping++;
         }
         while (!lines.get(mapping).startsWith("VmFlags:")) {
@@ -128,7 +124,7 @@ class LmdbStorageTest {
     /** The switch to runs raises the format at once, while a memory table may still hold a lower one. */
     @Test
     void aLateFlushDoesNotLowerTheFormat(@TempDir Path other) throws IOException {
-        LmdbTables tables = LmdbTables.open(other, 64 << 20, StorageConfig.ReadMode.LOOP);
+        LmdbTables tables = TestTables.open(other, 64 << 20, StorageConfig.ReadMode.LOOP);
         try {
             for (byte level : new byte[] {7, 5}) {
                 tables.commit(
@@ -140,15 +136,6 @@ class LmdbStorageTest {
         } finally {
             tables.close(0, List.of());
         }
-    }
-
-    /** A file that has data cannot get the attribute, on any file system. */
-    @Test
-    void aDataFileThatIsCopiedOnWriteIsNamedWithTheRemedy() throws IOException {
-        Path data = Files.writeString(
-                Files.createDirectory(temporary.resolve("lmdb")).resolve(LmdbFile.NAME), "data");
-        assertThat(DataDirectory.writeInPlace(temporary).orElseThrow())
-                .contains("btrfs copies " + data, "chattr +C " + temporary);
     }
 
     @Test
@@ -605,7 +592,7 @@ class LmdbStorageTest {
             commitLater(storage, "key" + i, 1000);
         }
         storage.close();
-        return config().directory().resolve("lmdb").resolve(LmdbFile.NAME);
+        return LmdbFile.in(config().directory());
     }
 
     private void commitLater(LmdbStorage storage, String key, int bytes) {

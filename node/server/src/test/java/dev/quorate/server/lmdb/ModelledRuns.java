@@ -27,23 +27,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs without threads, beside a map of what they must hold. */
 final class ModelledRuns implements AutoCloseable {
-    static final int REMOVED = -1;
+    private static final int REMOVED = -1;
 
     private final Path directory;
     private final RunDisk disk;
     private final Map<Bytes, @Nullable Bytes> model = new TreeMap<>();
     private long lsn;
-    LmdbTables tables;
+    private LmdbTables tables;
 
     ModelledRuns(Path directory, RunDisk disk) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.disk = disk;
-        this.tables = LmdbTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP, disk);
+        this.tables = TestTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP, disk);
         tables.recordStart(1);
     }
 
     static Bytes key(int number) {
         return new KeyHash(new SplittableRandom(number).nextLong(), number).toBytes();
+    }
+
+    LmdbTables tables() {
+        return tables;
     }
 
     RunRange root() {
@@ -67,16 +71,15 @@ final class ModelledRuns implements AutoCloseable {
         records.forEach(record -> model.put(record.key(), record.value()));
     }
 
+    void flushDeletes(IntStream keys, int otherBytes) throws IOException {
+        flush(keys, REMOVED, otherBytes);
+    }
+
     Merge merge(RangeId id, boolean intoQuarters) throws IOException {
         RunRange range = Objects.requireNonNull(root().find(id));
         Merge merge = new Merge(range, range.runs(), intoQuarters || range.isDivided());
         tables.runs().merge(merge, Pace.FULL_SPEED);
         return merge;
-    }
-
-    double liveShare() {
-        RunReader reader = tables.runs().newReader();
-        return reader.read(root -> LiveShare.of(root, reader));
     }
 
     void check() {
@@ -91,7 +94,7 @@ final class ModelledRuns implements AutoCloseable {
 
     void restart() throws IOException {
         close();
-        tables = LmdbTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP, disk);
+        tables = TestTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP, disk);
     }
 
     @Override

@@ -72,7 +72,7 @@ class RunWorld implements AutoCloseable {
     }
 
     private LmdbTables open() throws IOException {
-        LmdbTables opened = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.POOL, disk);
+        LmdbTables opened = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.POOL, disk);
         opened.recordStart(1);
         images.begin();
         return opened;
@@ -183,7 +183,7 @@ class RunWorld implements AutoCloseable {
     }
 
     private void checkImage(Path image) throws IOException {
-        LmdbTables started = LmdbTables.open(image, MAP_BYTES, StorageConfig.ReadMode.POOL);
+        LmdbTables started = TestTables.open(image, MAP_BYTES, StorageConfig.ReadMode.POOL);
         try (Stream<Path> files = Files.walk(image)) {
             check(started);
             assertThat(files.filter(file -> file.toString().endsWith(".run")).count())

@@ -86,10 +86,10 @@ class RunsFullDiskIT {
     private static List<DiskWork> history(ModelledRuns runs) {
         return List.of(
                 () -> runs.flush(IntStream.range(0, 200), 200, 0),
-                () -> runs.flush(IntStream.range(0, 50), ModelledRuns.REMOVED, 200_000),
+                () -> runs.flushDeletes(IntStream.range(0, 50), 200_000),
                 () -> runs.merge(RangeId.ROOT, false),
                 () -> runs.merge(RangeId.ROOT, true),
-                () -> runs.flush(IntStream.range(40, 100), ModelledRuns.REMOVED, 0),
+                () -> runs.flushDeletes(IntStream.range(40, 100), 0),
                 () -> runs.merge(RangeId.ROOT, true),
                 () -> runs.merge(RangeId.ROOT.quarter(2), false));
     }
@@ -100,7 +100,7 @@ class RunsFullDiskIT {
         try {
             work.run();
         } catch (IOException | LmdbException failure) {
-            if (runs.tables.lackOfRoom(failure) == null) {
+            if (runs.tables().lackOfRoom(failure) == null) {
                 throw failure;
             }
             done = false;

@@ -28,7 +28,7 @@ class SoundDataFileLawTest {
     private LmdbTables tables;
 
     private void start() throws IOException {
-        tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.LOOP);
+        tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.LOOP);
         tables.recordStart(tables.lastStartId() + (1L << 32));
     }
 
@@ -66,7 +66,7 @@ class SoundDataFileLawTest {
             case 3 -> runEarlierRelease(changes(random));
             case 4 -> {
                 // A reader keeps pages from being used again, which makes the list of free pages long.
-                try (Txn<ByteBuffer> reader = tables.environment().env.txnRead()) {
+                try (Txn<ByteBuffer> reader = RawTransactions.beginRead(tables)) {
                     tables.commit(changes(random), null);
                     tables.commit(changes(random), null);
                 }
@@ -97,15 +97,8 @@ class SoundDataFileLawTest {
         tables.commit(List.of(), null);
     }
 
-    /** Such a release counts its start, and leaves the checksums as they are. */
     private void runEarlierRelease(List<TableMutation> changes) throws IOException {
-        MainEnvironment main = tables.environment();
-        MutationWriter writer = new MutationWriter();
-        try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
-            Fact.START_ID.put(main, txn, Fact.START_ID.get(main, txn) + (1L << 32));
-            changes.forEach(change -> writer.write(main, txn, change));
-            txn.commit();
-        }
+        RawTransactions.commitAsEarlierRelease(tables, changes);
         assertSound();
         tables.close(0, List.of());
         start();

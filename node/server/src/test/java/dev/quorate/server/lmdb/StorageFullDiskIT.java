@@ -60,7 +60,7 @@ class StorageFullDiskIT {
             write(filled, WriteKind.CLIENT_PUT, 1000, 4000);
             filled.compact();
             await().atMost(PATIENCE).until(() -> stats(filled).compaction() == null);
-            assertThat(filled.shared().room.spare().bytes()).isPositive();
+            assertThat(SpaceAccess.spareBytes(filled.shared().room)).isPositive();
             filled.halt();
             disk.leave(0);
 
@@ -70,7 +70,7 @@ class StorageFullDiskIT {
             await().atMost(PATIENCE)
                     .until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null
                             && stats(storage).dataFileBytes() < MIB
-                            && storage.shared().room.spare().bytes() > 0);
+                            && SpaceAccess.spareBytes(storage.shared().room) > 0);
             storage.halt();
 
             LmdbStorage again = open(config);

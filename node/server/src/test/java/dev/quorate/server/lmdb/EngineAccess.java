@@ -1,0 +1,34 @@
+package dev.quorate.server.lmdb;
+
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.server.lmdb.runs.Pace;
+import dev.quorate.server.lmdb.runs.RunDisk;
+import dev.quorate.server.log.FatalErrors;
+import java.io.IOException;
+import java.util.List;
+
+/** Gives the tests of other packages the hidden parts of the engine that they need. */
+final class EngineAccess {
+    private EngineAccess() {}
+
+    static LmdbStorage open(StorageConfig config, EventLoop loop, FatalErrors fatalErrors, RunDisk disk)
+            throws IOException {
+        return LmdbStorage.open(config, loop, new SilentMetrics(), fatalErrors, disk);
+    }
+
+    static void halt(LmdbStorage storage) throws IOException, InterruptedException {
+        storage.halt();
+    }
+
+    static LmdbTables tablesOf(LmdbStorage storage) {
+        return storage.shared().tables;
+    }
+
+    static Headroom roomOf(LmdbStorage storage) {
+        return storage.shared().room;
+    }
+
+    static void flush(MemoryTable frozen, long checkpoint, LmdbTables tables) throws IOException {
+        new RunFlush(List.of(frozen), checkpoint).writeTo(tables, Pace.FULL_SPEED);
+    }
+}

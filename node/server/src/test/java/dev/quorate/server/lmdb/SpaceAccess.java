@@ -1,0 +1,11 @@
+package dev.quorate.server.lmdb;
+
+
+/** Gives the tests of other packages the hidden figures of this one. */
+final class SpaceAccess {
+    private SpaceAccess() {}
+
+    static long spareBytes(Headroom room) {
+        return room.spare().bytes();
+    }
+}

@@ -1,0 +1,19 @@
+package dev.quorate.server.lmdb;
+
+import dev.quorate.server.lmdb.runs.RunDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Opens the tables as an ordinary start does: with the check of {@code data.mdb}, and without salvage. */
+final class TestTables {
+    private TestTables() {}
+
+    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads) throws IOException {
+        return open(directory, mapBytes, reads, RunDisk.REAL);
+    }
+
+    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk)
+            throws IOException {
+        return CheckedTables.open(directory, mapBytes, reads, disk, new Salvage(false));
+    }
+}
