@@ -11,7 +11,7 @@ import java.util.Map;
  * Opens the {@link LmdbTables} of a node once {@code data.mdb} has been checked, and repaired if necessary. LMDB trusts every page, so a damaged one
  * could crash the process or return wrong data.
  */
-final class CheckedTables {
+public final class CheckedTables {
     private CheckedTables() {}
 
     /**
@@ -19,7 +19,7 @@ final class CheckedTables {
      *
      * @param reads decides, with the size of the repaired file, whether the system reads ahead
      */
-    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk, Salvage salvage)
+    public static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk, Salvage salvage)
             throws IOException {
         Path file = LmdbFile.ofEnvironment(directory);
         Map<Table, Long> sums = new DataFileRepair(file, mapBytes).prepare(salvage.isWanted());

@@ -14,9 +14,9 @@ import java.util.function.ObjLongConsumer;
  * Cuts the log at one LSN for all event loops: each freezes exactly its batches up to there, and their tables are flushed together. So LMDB has one
  * checkpoint, and replay does not depend on the loops (rules.md C5). No loop waits for another. Any thread may call.
  */
-final class Checkpoints {
+public final class Checkpoints {
     /** The storage of one loop. */
-    interface Participant {
+    public interface Participant {
         EventLoop loop();
 
         /** Runs on its loop, perhaps more than once. It reports {@link #frozen}, and later {@link #synced}. */
@@ -24,7 +24,7 @@ final class Checkpoints {
     }
 
     /** One checkpoint, from the cut until LMDB has it. */
-    static final class Checkpoint {
+    public static final class Checkpoint {
         private final long lsn;
         private final int loops;
         private final List<MemoryTable> tables = new ArrayList<>();
@@ -38,12 +38,12 @@ final class Checkpoints {
             this.frozenByAll = loops == 0;
         }
 
-        long lsn() {
+        public long lsn() {
             return lsn;
         }
 
         /** Until then no other one can begin. */
-        boolean isFrozenByAll() {
+        public boolean isFrozenByAll() {
             return frozenByAll;
         }
     }
@@ -58,7 +58,7 @@ final class Checkpoints {
     private final Deque<Checkpoint> flushing = new ArrayDeque<>();
 
     /** @param flush receives the tables of each checkpoint, oldest first, when the log has synced them */
-    Checkpoints(CommitLog log, long storedLsn, ObjLongConsumer<List<MemoryTable>> flush) {
+    public Checkpoints(CommitLog log, long storedLsn, ObjLongConsumer<List<MemoryTable>> flush) {
         this.log = log;
         this.flush = flush;
         this.latest = new Checkpoint(storedLsn, 0);
@@ -66,17 +66,17 @@ final class Checkpoints {
     }
 
     /** It takes part from the next checkpoint on. */
-    synchronized void add(Participant participant) {
+    public synchronized void add(Participant participant) {
         participants.add(participant);
     }
 
     /** A loop that has appended a batch beyond it must freeze before it applies that batch. */
-    Checkpoint latest() {
+    public Checkpoint latest() {
         return latest;
     }
 
     /** Call on the loop of {@code caller}. Begins none while a loop has not frozen for the one before, or if nothing is new. */
-    void begin(Participant caller) {
+    public void begin(Participant caller) {
         synchronized (this) {
             Checkpoint before = latest;
             if (before.frozenByAll && log.appendedLsn() > before.lsn) {
@@ -91,12 +91,12 @@ final class Checkpoints {
         caller.freezeFor(latest);
     }
 
-    synchronized void frozen(Checkpoint checkpoint, MemoryTable table) {
+    public synchronized void frozen(Checkpoint checkpoint, MemoryTable table) {
         checkpoint.tables.add(table);
         checkpoint.frozenByAll = checkpoint.tables.size() == checkpoint.loops;
     }
 
-    synchronized void synced(Checkpoint checkpoint) {
+    public synchronized void synced(Checkpoint checkpoint) {
         checkpoint.synced++;
         while (!unsynced.isEmpty() && unsynced.getFirst().synced == unsynced.getFirst().loops) {
             Checkpoint ready = unsynced.removeFirst();
@@ -106,7 +106,7 @@ final class Checkpoints {
     }
 
     /** LMDB has the oldest of those that were flushed. */
-    void stored() {
+    public void stored() {
         Checkpoint oldest;
         synchronized (this) {
             oldest = flushing.removeFirst();
@@ -115,7 +115,7 @@ final class Checkpoints {
     }
 
     /** Completes on any thread when LMDB has all batches. Call on the loop of {@code caller}, when no loop appends any more. */
-    CompletionStage<Void> storeAll(Participant caller) {
+    public CompletionStage<Void> storeAll(Participant caller) {
         begin(caller);
         Checkpoint last = latest;
         return last.lsn == log.appendedLsn()

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Moves the records from the B-tree of earlier formats into runs while the node serves. The flusher makes the switch, ordinary merges convert the ranges,
  * and a thread of this class punches holes and replaces {@code data.mdb}. Its only durable state is the manifest. docs/internals/conversion.md explains it.
  */
-final class Conversion implements MergeAdvisor {
+public final class Conversion implements MergeAdvisor {
     private static final Logger LOG = LoggerFactory.getLogger(Conversion.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -63,7 +63,7 @@ final class Conversion implements MergeAdvisor {
     private long probeAtNanos = System.nanoTime();
     private long workingSinceNanos;
 
-    Conversion(LmdbTables tables, Merger merger, ConversionDisk disk, FatalErrors fatalErrors) throws IOException {
+    public Conversion(LmdbTables tables, Merger merger, ConversionDisk disk, FatalErrors fatalErrors) throws IOException {
         this.tables = tables;
         this.merger = merger;
         this.disk = disk;
@@ -76,12 +76,12 @@ final class Conversion implements MergeAdvisor {
         }
     }
 
-    ConversionReport report() {
+    public ConversionReport report() {
         return report;
     }
 
     /** The node has a ring with the level of runs on its disk. From any thread. */
-    void allow() {
+    public void allow() {
         allowed = true;
     }
 
@@ -90,7 +90,7 @@ final class Conversion implements MergeAdvisor {
      *
      * @param loggedLevel a level that the commit log has synced, or 0
      */
-    boolean begin(int loggedLevel) throws IOException {
+    public boolean begin(int loggedLevel) throws IOException {
         if (tables.usesRuns()) {
             return true;
         }
@@ -182,12 +182,12 @@ final class Conversion implements MergeAdvisor {
         return !OldTree.rangesAmong(merge.inputs()).isEmpty();
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
     /** Returns when the thread has ended. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopped = true;
         LockSupport.unpark(thread);
         thread.join();

@@ -3,7 +3,7 @@ package dev.quorate.server.lmdb;
 import java.io.IOException;
 
 /** What the conversion needs to know of the file system. Any thread may call. */
-interface ConversionDisk {
+public interface ConversionDisk {
     /** Slow, because it tries it out. */
     boolean punchesHoles() throws IOException;
 

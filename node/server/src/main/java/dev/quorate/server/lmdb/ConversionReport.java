@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells operators how far the conversion is: in the log, the metrics and the status. Any thread may call. */
-final class ConversionReport {
+public final class ConversionReport {
     private static final Logger LOG = LoggerFactory.getLogger(Conversion.class);
 
     private final LmdbTables tables;
@@ -19,12 +19,11 @@ final class ConversionReport {
     }
 
     /** Null unless a conversion waits or is under way. Cheap. */
-    @Nullable
-    ConversionProgress progress() {
+    public @Nullable ConversionProgress progress() {
         return progress;
     }
 
-    void publish(Metrics metrics) {
+    public void publish(Metrics metrics) {
         metrics.gauge(
                 "storage_only_runs",
                 "1 once all records are in sorted runs, 0 before and during the conversion",

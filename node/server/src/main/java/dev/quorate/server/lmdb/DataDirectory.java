@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Prepares the directory of a storage, and the file system under it. */
-final class DataDirectory {
+public final class DataDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final long PATIENCE_SECONDS = 10;
 
     private DataDirectory() {}
 
     /** For its owner only, unless it exists. */
-    static Path create(Path directory) throws IOException {
+    public static Path create(Path directory) throws IOException {
         return Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
@@ -35,7 +35,7 @@ final class DataDirectory {
      *
      * @throws IOException with the file, its owner and the next step
      */
-    static void requireAccess(Path directory) throws IOException {
+    public static void requireAccess(Path directory) throws IOException {
         FileStore store = fileStoreOf(directory);
         if (store != null && store.isReadOnly()) {
             throw new IOException(
@@ -75,7 +75,7 @@ final class DataDirectory {
      *
      * <p>Call before the first file is created. Logs a warning with the next step if it is too late, or does not work.
      */
-    static void turnOffCopyOnWrite(Path directory) throws IOException {
+    public static void turnOffCopyOnWrite(Path directory) throws IOException {
         FileStore store = fileStoreOf(directory);
         if (store != null && store.type().equals("btrfs")) {
             writeInPlace(directory).ifPresent(LOG::warn);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Replaces a damaged {@code data.mdb} by a copy of its sound tables, before LMDB opens it. The copy names the tables that it lacks, which core then fills
  * from the records (rules.md R9). For one thread and one start.
  */
-final class DataFileRepair {
+public final class DataFileRepair {
     private static final Logger LOG = LoggerFactory.getLogger(DataFileRepair.class);
 
     /** An empty file beside {@code data.mdb}, which makes the next start read all tables in full. */
@@ -37,7 +37,7 @@ final class DataFileRepair {
     }
 
     /** For a process that has to end because LMDB has met a damaged page. Returns the error with the next step. */
-    static CorruptStorageException askOfNextStart(Path file, Throwable finding) {
+    public static CorruptStorageException askOfNextStart(Path file, Throwable finding) {
         try {
             DurableFile.write(file.resolveSibling(CHECK_ALL), new byte[0]);
         } catch (IOException unwritable) {

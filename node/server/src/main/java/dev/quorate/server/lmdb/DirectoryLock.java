@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Allows one process, and one storage in it, for each directory. LMDB does not check this, and its locks break if one JVM opens a directory twice. The
  * operating system releases the lock whenever the process ends.
  */
-final class DirectoryLock implements AutoCloseable {
+public final class DirectoryLock implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
 
     static final String FILE = "LOCK";
@@ -35,7 +35,7 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /** The directory must exist. */
-    static DirectoryLock acquire(Path directory) throws IOException {
+    public static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();
         if (!LOCKED_HERE.add(real)) {
             throw new DirectoryInUseException(directory + " is in use by another storage of this process");

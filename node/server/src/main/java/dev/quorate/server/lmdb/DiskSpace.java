@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Free space of the data's file system. Another thread measures it, and the loop reads the last value. */
-final class DiskSpace {
+public final class DiskSpace {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
     private static final int ENOSPC = 28;
@@ -31,7 +31,7 @@ final class DiskSpace {
     private volatile long totalBytes;
     private volatile long freeBytes;
 
-    DiskSpace(Path directory, long reserveBytes, int reservePercent) {
+    public DiskSpace(Path directory, long reserveBytes, int reservePercent) {
         this.directory = directory;
         this.totalBytes = directory.toFile().getTotalSpace();
         this.reserveBytes = reserveBytes;
@@ -40,7 +40,7 @@ final class DiskSpace {
     }
 
     /** Asks the file system, and keeps the last value if that fails. */
-    long measure() {
+    public long measure() {
         File file = directory.toFile();
         long total = file.getTotalSpace();
         if (total > 0) {
@@ -56,7 +56,7 @@ final class DiskSpace {
     }
 
     /** The error that shows that the disk, its quota or the map was full when LMDB failed; null if it failed for another reason. */
-    static @Nullable Exception lackOfRoom(Path directory, LmdbException failure) {
+    public static @Nullable Exception lackOfRoom(Path directory, LmdbException failure) {
         if (failure instanceof Env.MapFullException) {
             return failure;
         }
@@ -69,29 +69,29 @@ final class DiskSpace {
         return code == ENOSPC || EDQUOT.contains(code) ? failure : null;
     }
 
-    static boolean isInputOutputError(Exception failure) {
+    public static boolean isInputOutputError(Exception failure) {
         return failure instanceof LmdbNativeException error && error.getResultCode() == EIO;
     }
 
     /** Writing a run needs a file descriptor, and connections may have taken the last one. */
-    static boolean isLackOfDescriptors(Exception failure) {
+    public static boolean isLackOfDescriptors(Exception failure) {
         return failure instanceof LmdbNativeException error && TOO_MANY_FILES.contains(error.getResultCode());
     }
 
-    long freeBytes() {
+    public long freeBytes() {
         return freeBytes;
     }
 
-    long totalBytes() {
+    public long totalBytes() {
         return totalBytes;
     }
 
     /** Puts leave this space free, so that deletes can still be flushed and merged. */
-    long reserveBytes() {
+    public long reserveBytes() {
         return Math.max(reserveBytes, totalBytes / 100 * reservePercent);
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.lmdbjava.Txn;
 
 /** The numbers that the storage keeps about itself, in the database {@code storage} of the main environment. */
-enum Fact {
+public enum Fact {
     FORMAT("format", Fact.FIRST_FORMAT),
     CHECKPOINT("checkpoint", 0),
     /** Identifies the last start of the node. The frames of the log carry it in their field {@code run}. */
@@ -34,7 +34,7 @@ enum Fact {
     }
 
     /** Among entries that were read without LMDB. */
-    long in(Map<Bytes, Bytes> facts) {
+    public long in(Map<Bytes, Bytes> facts) {
         Bytes found = facts.get(Bytes.utf8(key));
         return found == null || found.length() != Long.BYTES
                 ? whenAbsent
@@ -42,7 +42,7 @@ enum Fact {
     }
 
     /** The stored format, which is the level of the ring, among entries that were read without LMDB. */
-    static long levelIn(Map<Bytes, Bytes> facts) {
+    public static long levelIn(Map<Bytes, Bytes> facts) {
         return FORMAT.in(facts) % LmdbTables.SEVERAL_LOOPS;
     }
 

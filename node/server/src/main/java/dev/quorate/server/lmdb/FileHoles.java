@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Returns parts of a file to the file system, on Linux. The file keeps its length, and reads as zeros there. */
-final class FileHoles implements AutoCloseable {
+public final class FileHoles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileHoles.class);
     private static final int WRITE_ONLY_CLOSE_ON_EXEC = 0x80001;
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
@@ -36,7 +36,7 @@ final class FileHoles implements AutoCloseable {
     private final HoleCalls system;
     private final int descriptor;
 
-    FileHoles(Path file) throws IOException {
+    public FileHoles(Path file) throws IOException {
         if (SYSTEM == null) {
             throw new IOException("this system cannot punch holes into files");
         }
@@ -61,7 +61,7 @@ final class FileHoles implements AutoCloseable {
     }
 
     /** Tries it on a small file. A file system with blocks larger than a page accepts the call and frees nothing. False on a full disk. */
-    static boolean workIn(Path directory, int pageBytes) throws IOException {
+    public static boolean workIn(Path directory, int pageBytes) throws IOException {
         Path probe = directory.resolve("hole-probe");
         byte[] pages = new byte[3 * pageBytes];
         ThreadLocalRandom.current().nextBytes(pages);
@@ -79,7 +79,7 @@ final class FileHoles implements AutoCloseable {
         }
     }
 
-    void punch(long offset, long bytes) throws IOException {
+    public void punch(long offset, long bytes) throws IOException {
         if (system.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, offset, bytes) != 0) {
             throw failure();
         }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A shortage ends only when there is a little more room than it began with, or puts would be taken and refused by turns.
  */
-final class Headroom {
+public final class Headroom {
     private static final Logger LOG = LoggerFactory.getLogger(Headroom.class);
 
     private static final int FULL_MAP_PERCENT = 90;
@@ -44,14 +44,14 @@ final class Headroom {
     private long reminderAfterNanos = FIRST_REMINDER_NANOS;
     private long saidAtNanos;
 
-    Headroom(DiskSpace disk, LmdbTables tables) {
+    public Headroom(DiskSpace disk, LmdbTables tables) {
         this.disk = disk;
         this.tables = tables;
         this.spare = new SpareFile(disk.directory());
     }
 
     /** Without a {@code storage.map}, runs may fill a disk that was enlarged after the start. */
-    void letMapFollowDisk() {
+    public void letMapFollowDisk() {
         mapFollowsDisk = true;
     }
 
@@ -68,7 +68,7 @@ final class Headroom {
     }
 
     /** A flush or merge has found no room. Returns whether it has more now. */
-    boolean releaseSpare(Exception full) {
+    public boolean releaseSpare(Exception full) {
         synchronized (spare) {
             long bytes = spare.bytes();
             if (bytes == 0 || full instanceof Env.MapFullException) {
@@ -111,13 +111,12 @@ final class Headroom {
     }
 
     /** Why values from clients are refused, with numbers and the next step; null while they are taken. From any thread, cheap. */
-    @Nullable
-    String shortage() {
+    public @Nullable String shortage() {
         return shortage;
     }
 
     /** The flusher found no room for a transaction, although the disk reports some; or, with null, it has room again. */
-    void refused(@Nullable Exception failure) {
+    public void refused(@Nullable Exception failure) {
         boolean changed = (refusedBecause == null) != (failure == null);
         refusedBecause = failure;
         if (changed) {
@@ -126,22 +125,22 @@ final class Headroom {
     }
 
     /** Whether only the space is left that was kept for deletions. From any thread, cheap. */
-    boolean isUsedUp() {
+    public boolean isUsedUp() {
         return refusedBecause != null || noSpareBecause != null || mapIsUsedUp;
     }
 
     /** Why the log has no free segment, or cannot write to it; null while it can. */
-    void logBlocked(@Nullable Exception failure) {
+    public void logBlocked(@Nullable Exception failure) {
         logBlockedBecause = failure;
     }
 
     /** From any thread, cheap. */
-    boolean isLogBlocked() {
+    public boolean isLogBlocked() {
         return logBlockedBecause != null;
     }
 
     /** The bytes in LMDB at which puts would be refused. From any thread, cheap. */
-    long limitBytes() {
+    public long limitBytes() {
         long byDisk = tables.usedBytes() + freeBytes() - missingSpareBytes() - disk.reserveBytes();
         return Math.max(tables.usedBytes(), Math.min(byDisk, mapBytes() / 100 * FULL_MAP_PERCENT));
     }
@@ -151,7 +150,7 @@ final class Headroom {
     }
 
     /** Free space that belongs to flushes and merges. */
-    long missingSpareBytes() {
+    public long missingSpareBytes() {
         return lacksSpare() ? Math.max(0, neededSpareBytes - spare.bytes()) : 0;
     }
 
@@ -170,17 +169,16 @@ final class Headroom {
     }
 
     /** The supplier is called from any thread, and gives null while no conversion is under way. */
-    void reportConversion(Supplier<@Nullable ConversionProgress> progress) {
+    public void reportConversion(Supplier<@Nullable ConversionProgress> progress) {
         conversion = progress;
     }
 
-    @Nullable
-    ConversionProgress conversion() {
+    public @Nullable ConversionProgress conversion() {
         return conversion.get();
     }
 
     /** Looks again and logs what changed. Not on the loop. */
-    synchronized void look() {
+    public synchronized void look() {
         tables.roomErrors().measured(disk.freeBytes());
         @Nullable String before = shortage;
         @Nullable String now = problem(before != null);

@@ -13,7 +13,7 @@ import org.lmdbjava.LmdbException;
  * Tells a full disk from a broken one. LMDB reports both as EIO if a part of a write had room, so a probe decides. But a failed flush or merge deletes
  * its files, after which a probe finds room. So the verdict stays with its failure, and holds for a moment for the other writers. Any thread may call.
  */
-final class LackOfRoom {
+public final class LackOfRoom {
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long NEARLY_NOTHING_BYTES = 8 << 20;
 
@@ -68,14 +68,14 @@ final class LackOfRoom {
         }
     }
 
-    void measured(long freeBytes) {
+    public void measured(long freeBytes) {
         if (freeBytes < NEARLY_NOTHING_BYTES) {
             seen(new IOException("the disk had only " + freeBytes + " bytes free"));
         }
     }
 
     /** The disk was full just now. */
-    synchronized void seen(Exception evidence) {
+    public synchronized void seen(Exception evidence) {
         latest = evidence;
         latestNanos = System.nanoTime();
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Turns LMDB's two reactions to a damaged page into one error with the next step. A search returns an error code, but a cursor that steps onto the
  * page fails an assertion, which aborts the process.
  */
-final class LmdbDamage {
+public final class LmdbDamage {
     private static final Logger LOG = LoggerFactory.getLogger(LmdbDamage.class);
 
     /** The function of lmdb.h that lmdbjava does not bind. Public, because JNR implements it in another class loader. */
@@ -34,7 +34,7 @@ final class LmdbDamage {
 
     private LmdbDamage() {}
 
-    static CorruptStorageException of(Path file, Throwable finding) {
+    public static CorruptStorageException of(Path file, Throwable finding) {
         return new CorruptStorageException(
                 file + " is damaged, and the node cannot repair it (LMDB: " + finding.getMessage() + "). Next: "
                         + DamageAdvice.START_EMPTY,
@@ -42,7 +42,7 @@ final class LmdbDamage {
     }
 
     /** The cause by which LMDB has reported a damaged page; null if there is none. */
-    static @Nullable Throwable findingIn(Throwable failure) {
+    public static @Nullable Throwable findingIn(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (isDamage(cause)) {
                 return cause;
@@ -52,7 +52,7 @@ final class LmdbDamage {
     }
 
     /** For a start. Other causes, such as too little address space, are no reason to give up the data. */
-    static CorruptStorageException cannotOpen(Path file, Throwable failure) {
+    public static CorruptStorageException cannotOpen(Path file, Throwable failure) {
         return isDamage(failure)
                 ? of(file, failure)
                 : new CorruptStorageException(

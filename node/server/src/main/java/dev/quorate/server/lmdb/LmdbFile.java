@@ -23,25 +23,25 @@ import org.jspecify.annotations.Nullable;
  * 136 u64 last page in use   144 u64 transaction number
  * </pre>
  */
-final class LmdbFile {
+public final class LmdbFile {
     private static final int META_BYTES = 152;
     private static final int MAGIC = 0xBEEFC0DE;
     private static final int VERSION = 1;
 
     private LmdbFile() {}
 
-    static Path in(Path dataDirectory) {
+    public static Path in(Path dataDirectory) {
         return ofEnvironment(dataDirectory.resolve("lmdb"));
     }
 
     /** The data file of the LMDB environment that is opened on this folder. */
-    static Path ofEnvironment(Path folder) {
+    public static Path ofEnvironment(Path folder) {
         return folder.resolve("data.mdb");
     }
 
     private record Meta(long lastPage, long transaction, int pageBytes) {}
 
-    static boolean isAbsentOrEmpty(Path file) throws IOException {
+    public static boolean isAbsentOrEmpty(Path file) throws IOException {
         return !Files.exists(file) || Files.size(file) == 0;
     }
 
@@ -50,11 +50,11 @@ final class LmdbFile {
      *
      * @param truncation null if the file has all the pages in use
      */
-    record FileHeader(
+    public record FileHeader(
             int pageBytes, long lastPage, @Nullable CorruptStorageException truncation) {}
 
     /** Throws {@link CorruptStorageException} unless both meta pages are sound. */
-    static FileHeader header(Path file) throws IOException {
+    public static FileHeader header(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             Meta first = meta(file, channel, 0);
             Meta second = meta(file, channel, first.pageBytes());

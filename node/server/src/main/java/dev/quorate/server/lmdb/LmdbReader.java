@@ -23,7 +23,7 @@ import org.lmdbjava.Txn;
  * Reads LMDB with one transaction that is renewed for each read and reset after it, which is cheaper than a new one and pins no old pages.
  * Used by one thread at a time. All bytes are copied before the transaction is reset.
  */
-final class LmdbReader {
+public final class LmdbReader {
     private final LmdbTables tables;
     private final NativeCalls.Gate gate;
     private final RunReader runs;
@@ -42,8 +42,8 @@ final class LmdbReader {
      * Entries in key order. {@code coveredTo}: they are complete from the start of the range to this key; null: to its end. The
      * checkpoint says which batches they include; it is read only for combining tables.
      */
-    record Found(List<Entry> entries, @Nullable Bytes coveredTo, long checkpoint) {
-        long bytes() {
+    public record Found(List<Entry> entries, @Nullable Bytes coveredTo, long checkpoint) {
+        public long bytes() {
             long bytes = 0;
             for (Entry entry : entries) {
                 bytes += entry.key().length() + entry.value().length();
@@ -52,8 +52,7 @@ final class LmdbReader {
         }
     }
 
-    @Nullable
-    Bytes get(Table table, Bytes wanted) {
+    public @Nullable Bytes get(Table table, Bytes wanted) {
         if (wanted.isEmpty() || wanted.length() > WriteBatch.MAX_KEY_LENGTH) {
             return null;
         }
@@ -75,7 +74,7 @@ final class LmdbReader {
         }
     }
 
-    Found scan(Table table, KeyRange range, ScanBudget budget) {
+    public Found scan(Table table, KeyRange range, ScanBudget budget) {
         enter();
         try {
             if (isInRuns(table)) {
@@ -96,7 +95,7 @@ final class LmdbReader {
     }
 
     /** @param bucketIds null for a scan that skips nothing; otherwise the table is that of records */
-    Found scan(Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+    public Found scan(Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
         if (bucketIds != null && isInRuns(table)) {
             enter();
             try {
@@ -150,7 +149,7 @@ final class LmdbReader {
     }
 
     /** See {@link RunReader#isKnownAbsent}. */
-    boolean isKnownAbsent(Table table, Bytes wanted) {
+    public boolean isKnownAbsent(Table table, Bytes wanted) {
         enter();
         try {
             return isInRuns(table) && runs.isKnownAbsent(wanted);
@@ -159,7 +158,7 @@ final class LmdbReader {
         }
     }
 
-    void expectMemory() {
+    public void expectMemory() {
         runs.expectMemory();
     }
 
@@ -184,7 +183,7 @@ final class LmdbReader {
     }
 
     /** For {@link LmdbTables#close}, after the last read. */
-    void closeTransaction() {
+    public void closeTransaction() {
         if (reused != null && environment == tables.environment()) {
             reused.close();
         }

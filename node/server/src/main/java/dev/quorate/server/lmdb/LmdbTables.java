@@ -44,12 +44,12 @@ import org.lmdbjava.Txn;
  * {@link #runs}, and this environment has their {@link Manifest}. Reads go
  * through {@link LmdbReader}s; closing waits for those that are under way, since LMDB unmaps its file under them otherwise.
  */
-final class LmdbTables {
+public final class LmdbTables {
     /** Added to the format while META may have entries of several loops, so that releases with one loop refuse the data. */
     static final int SEVERAL_LOOPS = 1000;
 
     /** Runs before a file that the manifest lists is opened at a start, and may change that file. */
-    interface RunPreparation {
+    public interface RunPreparation {
         void prepare(Path file, RunInfo run) throws IOException;
     }
 
@@ -108,7 +108,7 @@ final class LmdbTables {
      * @param readAhead see {@link ReadAhead#isWanted}
      * @param sums the {@link TableSums} that the check has found
      */
-    static LmdbTables open(
+    public static LmdbTables open(
             Path directory,
             long mapBytes,
             boolean readAhead,
@@ -197,58 +197,57 @@ final class LmdbTables {
     }
 
     /** The error that shows that a write failed for lack of room; null if it failed for another reason. */
-    @Nullable
-    Exception lackOfRoom(Exception failure) {
+    public @Nullable Exception lackOfRoom(Exception failure) {
         return roomErrors.behind(failure);
     }
 
-    LackOfRoom roomErrors() {
+    public LackOfRoom roomErrors() {
         return roomErrors;
     }
 
-    RunStore runs() {
+    public RunStore runs() {
         return runs;
     }
 
     /** From any thread: whether {@link Table#DATA} is in the runs. */
-    boolean usesRuns() {
+    public boolean usesRuns() {
         return runs.isInUse();
     }
 
     /** The stored format, which is the level of the ring. */
-    long level() {
+    public long level() {
         return fact(Fact.FORMAT) % SEVERAL_LOOPS;
     }
 
-    boolean isTreeEmpty() {
+    public boolean isTreeEmpty() {
         return sizes.oldTreeBytes() == 0;
     }
 
-    OldTree oldTree() {
+    public OldTree oldTree() {
         return oldTree;
     }
 
-    synchronized long oldTreeEntries() {
+    public synchronized long oldTreeEntries() {
         try (Txn<ByteBuffer> txn = main.env.txnRead()) {
             return database(Table.DATA).stat(txn).entries;
         }
     }
 
-    synchronized TreePages.TreeRoot oldTreeRoot() throws IOException {
+    public synchronized TreePages.TreeRoot oldTreeRoot() throws IOException {
         try (TreePages pages = openPages()) {
             return pages.records();
         }
     }
 
-    TreePages openPages() throws IOException {
+    public TreePages openPages() throws IOException {
         return new TreePages(file, sizes.pageBytes());
     }
 
-    Path file() {
+    public Path file() {
         return file;
     }
 
-    TableSizes sizes() {
+    public TableSizes sizes() {
         return sizes;
     }
 
@@ -284,27 +283,27 @@ final class LmdbTables {
     }
 
     /** {@code stop} has to end the process, or LMDB aborts it. */
-    synchronized void onFailedAssertion(Consumer<Throwable> stop) {
+    public synchronized void onFailedAssertion(Consumer<Throwable> stop) {
         onAssertion = stop;
         assertionHandler = LmdbDamage.onAssertion(main.env, stop);
     }
 
     /** The LSN up to which these tables hold every batch; 0 when new. */
-    long checkpoint() {
+    public long checkpoint() {
         return fact(Fact.CHECKPOINT);
     }
 
     /** 0 when new. */
-    long lastStartId() {
+    public long lastStartId() {
         return fact(Fact.START_ID);
     }
 
     /** Whether the checkpoint covers all that was ever appended to the log. */
-    boolean closedCleanly() {
+    public boolean closedCleanly() {
         return fact(Fact.CLOSED_CLEANLY) != 0;
     }
 
-    Set<Table> lostTables() {
+    public Set<Table> lostTables() {
         long bits = fact(Fact.LOST_TABLES);
         Set<Table> lost = EnumSet.allOf(Table.class);
         lost.removeIf(table -> (bits & Fact.bitOf(table)) == 0);
@@ -312,12 +311,12 @@ final class LmdbTables {
     }
 
     /** Call when the log has all entries that replace the lost ones. */
-    void forgetLostTables() throws IOException {
+    public void forgetLostTables() throws IOException {
         commit(List.of(), null, false, txn -> Fact.LOST_TABLES.put(main, txn, 0));
     }
 
     /** From now on the log may hold more than these tables. */
-    synchronized void recordStart(long startId) throws IOException {
+    public synchronized void recordStart(long startId) throws IOException {
         boolean isNew = lastStartId() == 0;
         growth.makeRoom(main);
         try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
@@ -335,12 +334,12 @@ final class LmdbTables {
     }
 
     /** From any thread: whether META, here or in the log, may have entries of several loops. */
-    boolean hasSeveralLoops() {
+    public boolean hasSeveralLoops() {
         return severalLoops;
     }
 
     /** Call before the log gets such an entry. */
-    synchronized void markSeveralLoops() throws IOException {
+    public synchronized void markSeveralLoops() throws IOException {
         writes.enter();
         try {
             growth.makeRoom(main);
@@ -366,18 +365,18 @@ final class LmdbTables {
     }
 
     /** One transaction. {@code checkpoint} is stored with it unless null. */
-    void commit(List<TableMutation> changes, @Nullable Long checkpoint) throws IOException {
+    public void commit(List<TableMutation> changes, @Nullable Long checkpoint) throws IOException {
         commit(changes, checkpoint, false, txn -> {});
     }
 
     /** As {@link #commit}, with a change of the manifest. Only for {@link RunStore#commit}. */
-    void commitRuns(List<RunInfo> removed, List<RunInfo> added, List<TableMutation> changes, @Nullable Long checkpoint)
+    public void commitRuns(List<RunInfo> removed, List<RunInfo> added, List<TableMutation> changes, @Nullable Long checkpoint)
             throws IOException {
         commit(changes, checkpoint, false, txn -> manifest.change(txn, main.facts, removed, added));
     }
 
     /** The last transaction: the log holds nothing that these tables do not. */
-    void commitClosedCleanly(List<TableMutation> changes, long checkpoint) throws IOException {
+    public void commitClosedCleanly(List<TableMutation> changes, long checkpoint) throws IOException {
         commit(changes, checkpoint, true, txn -> {});
     }
 
@@ -420,7 +419,7 @@ final class LmdbTables {
     }
 
     /** From any thread. Fails if the file that LMDB has open is no longer in its place. */
-    BasicFileAttributes attributes() throws IOException {
+    public BasicFileAttributes attributes() throws IOException {
         try {
             return main.attributesAt(file);
         } catch (CorruptStorageException perhapsInstalling) {
@@ -431,7 +430,7 @@ final class LmdbTables {
     }
 
     /** Adds that much to the {@link SetAsidePages}. Fails like every transaction when there is no room. */
-    synchronized void setAside(long bytes) throws IOException {
+    public synchronized void setAside(long bytes) throws IOException {
         writes.enter();
         try {
             setAside.add(main, bytes);
@@ -441,7 +440,7 @@ final class LmdbTables {
     }
 
     /** Lets the next transaction use that much of what was set aside, or all if it is less. */
-    synchronized void giveBack(long bytes) throws IOException {
+    public synchronized void giveBack(long bytes) throws IOException {
         writes.enter();
         try {
             setAside.giveBack(main, bytes);
@@ -451,16 +450,16 @@ final class LmdbTables {
     }
 
     /** Bytes of the file that hold data, and the files of the runs, from any thread. */
-    long usedBytes() {
+    public long usedBytes() {
         return sizes.liveMainBytes() + runs.root().fileBytes();
     }
 
-    long mapBytes() {
+    public long mapBytes() {
         return mapBytes;
     }
 
     /** Packs the {@link TreeStretch} that begins there. Changes nothing where that would free less than a third of its pages. */
-    synchronized Packed pack(Bytes from) throws IOException {
+    public synchronized Packed pack(Bytes from) throws IOException {
         if (usesRuns()) {
             // rules.md U2
             return new Packed(false, null);
@@ -481,9 +480,9 @@ final class LmdbTables {
     }
 
     /** Whether that freed pages, and where the stretch ended; null at the end of the table. */
-    record Packed(boolean freed, @Nullable Bytes end) {}
+    public record Packed(boolean freed, @Nullable Bytes end) {}
 
-    LmdbReader newReader() {
+    public LmdbReader newReader() {
         return new LmdbReader(this, calls.newGate());
     }
 
@@ -491,7 +490,7 @@ final class LmdbTables {
         return main.database(table);
     }
 
-    boolean isClosing() {
+    public boolean isClosing() {
         return calls.isClosing();
     }
 
@@ -499,7 +498,7 @@ final class LmdbTables {
      * Refuses new readers, waits for those under way and closes. After the timeout it leaves the environment open, which costs nothing but
      * memory in a process that ends, and returns false: closing it under a reader would crash the JVM.
      */
-    boolean close(long timeoutMillis, List<LmdbReader> readers) {
+    public boolean close(long timeoutMillis, List<LmdbReader> readers) {
         if (!calls.close(timeoutMillis)) {
             return false;
         }

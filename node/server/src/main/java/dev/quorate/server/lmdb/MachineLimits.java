@@ -15,7 +15,7 @@ import java.util.List;
  * @param cacheBytes memory that the page cache can use
  * @param openFiles the limit of the process; likewise {@code memoryMaps}
  */
-record MachineLimits(long cacheBytes, long openFiles, long memoryMaps) {
+public record MachineLimits(long cacheBytes, long openFiles, long memoryMaps) {
     private static final double FILTER_BYTES_PER_KEY = 1.4;
     private static final double INDEX_SHARE = 0.008;
 
@@ -44,7 +44,7 @@ record MachineLimits(long cacheBytes, long openFiles, long memoryMaps) {
     }
 
     /** The filters and block indexes, which must stay in memory if a get is to read the disk only once. */
-    static long indexBytes(RunRange root) {
+    public static long indexBytes(RunRange root) {
         return (long) (FILTER_BYTES_PER_KEY * root.entries() + INDEX_SHARE * root.fileBytes());
     }
 

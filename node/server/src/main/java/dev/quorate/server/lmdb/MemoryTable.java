@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The newest change of every key that was written during one generation. The event loop writes it until it is frozen; from then on it does not
  * change and other threads may read it, until it is flushed and its last reader is gone: then it is used again for a later generation.
  */
-final class MemoryTable {
+public final class MemoryTable {
 
     private final List<NewestChanges> tables;
     // Of combining tables only the sum is kept: at most one entry per leaf, whatever is written.
@@ -32,7 +32,7 @@ final class MemoryTable {
     private int readers;
     private boolean shared;
 
-    MemoryTable() {
+    public MemoryTable() {
         this(new ArrayDeque<>());
     }
 
@@ -53,7 +53,7 @@ final class MemoryTable {
     }
 
     /** Keeps it as it is until {@link #unpin}, flushed or not. */
-    void pin() {
+    public void pin() {
         if (!shared) {
             readers++;
         }
@@ -74,7 +74,7 @@ final class MemoryTable {
         return shared || readers > 0;
     }
 
-    void apply(long lsn, WriteBatch batch) {
+    public void apply(long lsn, WriteBatch batch) {
         for (TableMutation change : batch.changes()) {
             Bytes value = change.value();
             if (change.table().combining() && value != null) {
@@ -89,18 +89,17 @@ final class MemoryTable {
     }
 
     /** After the last {@link #apply}, on the thread that called it. */
-    void freeze() {
+    public void freeze() {
         frozen = true;
     }
 
-    static long payloadBytes(TableMutation change) {
+    public static long payloadBytes(TableMutation change) {
         Bytes value = change.value();
         return (long) change.key().length() + (value == null ? 0 : value.length());
     }
 
     /** Null when this table knows nothing of the key; a change without a value says that it was deleted. Not of a combining table. */
-    @Nullable
-    TableMutation get(Table table, Bytes key) {
+    public @Nullable TableMutation get(Table table, Bytes key) {
         return tables.get(table.ordinal()).get(key);
     }
 
@@ -108,7 +107,7 @@ final class MemoryTable {
      * In key order; of a combining table, what this generation added. While the table is not frozen, the iterator is good until the next
      * change.
      */
-    Iterator<TableMutation> range(Table table, KeyRange range) {
+    public Iterator<TableMutation> range(Table table, KeyRange range) {
         if (table.combining()) {
             List<TableMutation> deltas = new ArrayList<>();
             leaves.visit(0, LeafSums.LEAVES, (leaf, xor, count) -> {
@@ -124,16 +123,16 @@ final class MemoryTable {
     }
 
     /** The changes of {@link Table#DATA}, whose keys are hashes. Call when the table is frozen. */
-    RunCursor records() {
+    public RunCursor records() {
         return tables.get(Table.DATA.ordinal()).byHash();
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return lastLsn == 0;
     }
 
     /** On the heap, with overhead, without the leaves: these are bounded. */
-    long bytes() {
+    public long bytes() {
         long sum = 0;
         for (NewestChanges changes : tables) {
             sum += changes.bytes();
@@ -147,7 +146,7 @@ final class MemoryTable {
     }
 
     /** 0 while empty. */
-    long lastLsn() {
+    public long lastLsn() {
         return lastLsn;
     }
 }

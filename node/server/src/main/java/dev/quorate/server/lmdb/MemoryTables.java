@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * What LMDB does not hold yet: the active table, which takes writes, and at most two frozen ones, which wait for their flush. Flushed tables lend
  * their arrays to later ones. Of the loop; before it serves, of the thread that opens the storage.
  */
-final class MemoryTables {
+public final class MemoryTables {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryTables.class);
 
     private static final int MOST_FROZEN = 2;
@@ -41,7 +41,7 @@ final class MemoryTables {
     private static final double LEAST_SHARE = 0.6;
 
     /** A table with this loop's batches of the checkpoint at that LSN. */
-    record FrozenTable(MemoryTable table, long checkpointLsn) {}
+    public record FrozenTable(MemoryTable table, long checkpointLsn) {}
 
     private long tableBytes;
     private int loops = 1;
@@ -56,7 +56,7 @@ final class MemoryTables {
     private double activeShare = drawShare();
 
     /** @param wantedBytes of a table that is frozen; less where the heap has no room for that */
-    MemoryTables(long wantedBytes) {
+    public MemoryTables(long wantedBytes) {
         this.tableBytes = Math.min(wantedBytes, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
         if (tableBytes < wantedBytes) {
             LOG.info(
@@ -66,29 +66,28 @@ final class MemoryTables {
     }
 
     /** The limit is that of the node. */
-    void divideAmong(int loops) {
+    public void divideAmong(int loops) {
         this.loops = loops;
         tableBytes = Math.max(1, tableBytes / loops);
     }
 
     /** The frozen tables, for other loops to {@link #adopt}. */
-    List<FrozenTable> share() {
+    public List<FrozenTable> share() {
         frozen.forEach(each -> each.table.share());
         return List.copyOf(frozen);
     }
 
     /** Call before the first write. */
-    void adopt(List<FrozenTable> ofAnotherLoop) {
+    public void adopt(List<FrozenTable> ofAnotherLoop) {
         frozen.addAll(ofAnotherLoop);
     }
 
-    long tableBytes() {
+    public long tableBytes() {
         return tableBytes;
     }
 
     /** Null when none of them knows the key. */
-    @Nullable
-    TableMutation get(Table table, Bytes key) {
+    public @Nullable TableMutation get(Table table, Bytes key) {
         @Nullable TableMutation change = active.get(table, key);
         if (change != null || frozen.isEmpty()) {
             return change;
@@ -103,14 +102,14 @@ final class MemoryTables {
     }
 
     /** A new list. */
-    List<MemoryTable> newestFirst() {
+    public List<MemoryTable> newestFirst() {
         List<MemoryTable> newestFirst = new ArrayList<>(MOST_FROZEN + 2);
         newestFirst.add(active);
         frozen.descendingIterator().forEachRemaining(each -> newestFirst.add(each.table));
         return newestFirst;
     }
 
-    void apply(long lsn, WriteBatch batch) {
+    public void apply(long lsn, WriteBatch batch) {
         if (active.isEmpty()) {
             activeSinceNanos = System.nanoTime();
         }
@@ -118,22 +117,22 @@ final class MemoryTables {
         active.apply(lsn, batch);
     }
 
-    MemoryTable active() {
+    public MemoryTable active() {
         return active;
     }
 
     /** How long the active table has held something; 0 while it is empty. */
-    long activeNanos() {
+    public long activeNanos() {
         return active.isEmpty() ? 0 : System.nanoTime() - activeSinceNanos;
     }
 
-    boolean activeIsFull() {
+    public boolean activeIsFull() {
         double limit = activeShare * tableBytes;
         return active.bytes() >= limit || active.writtenBytes() >= LOG_PER_TABLE * limit;
     }
 
     /** The time until the active table is old enough for a flush; not positive once it is. */
-    long nanosUntilOld(Duration age) {
+    public long nanosUntilOld(Duration age) {
         return (long) (activeShare * age.toNanos()) - activeNanos();
     }
 
@@ -142,16 +141,16 @@ final class MemoryTables {
         return 1 - (1 - LEAST_SHARE) * Math.pow(ThreadLocalRandom.current().nextDouble(), loops);
     }
 
-    boolean canFreeze() {
+    public boolean canFreeze() {
         return frozen.size() < MOST_FROZEN;
     }
 
-    int frozen() {
+    public int frozen() {
         return frozen.size();
     }
 
     /** Begins a new active table and returns the one before, which is to be flushed. */
-    MemoryTable freeze(long checkpointLsn) {
+    public MemoryTable freeze(long checkpointLsn) {
         MemoryTable full = active;
         Check.state(full.lastLsn() <= checkpointLsn, "a table reaches beyond the checkpoint at %d", checkpointLsn);
         full.freeze();
@@ -164,13 +163,13 @@ final class MemoryTables {
     }
 
     /** LMDB has the checkpoint at that LSN. */
-    void flushedUpTo(long lsn) {
+    public void flushedUpTo(long lsn) {
         while (!frozen.isEmpty() && frozen.getFirst().checkpointLsn <= lsn) {
             useAgain(frozen.removeFirst().table);
         }
     }
 
-    void unpin(MemoryTable table) {
+    public void unpin(MemoryTable table) {
         table.unpin();
         if (!newestFirst().contains(table)) {
             useAgain(table);
@@ -187,12 +186,12 @@ final class MemoryTables {
     }
 
     /** How full the active table is. */
-    int activePercent() {
+    public int activePercent() {
         return (int)
                 Math.max(active.bytes() * 100 / tableBytes, active.writtenBytes() * 100 / (LOG_PER_TABLE * tableBytes));
     }
 
-    long bytes() {
+    public long bytes() {
         long bytes = active.bytes();
         for (FrozenTable each : frozen) {
             bytes += each.table.bytes();

@@ -23,7 +23,7 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /** Reads the B-tree that held all records before the switch to runs. The manifest lists each range of it as a run, until a merge converts it. Any thread may call. */
-final class OldTree {
+public final class OldTree {
     /** A cursor renews its transaction after so many entries, because LMDB cannot reuse the pages of other tables while one is open. */
     private static final int ENTRIES_PER_TRANSACTION = 4096;
 
@@ -45,14 +45,14 @@ final class OldTree {
         this.file = file;
     }
 
-    static List<RunInfo> rangesAmong(List<Run> runs) {
+    public static List<RunInfo> rangesAmong(List<Run> runs) {
         return runs.stream()
                 .map(Run::info)
                 .filter(info -> info.kind() == RunKind.TREE)
                 .toList();
     }
 
-    Run open(RunInfo info) {
+    public Run open(RunInfo info) {
         return new TreeRun(info);
     }
 

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How much of LMDB's file the system could keep in memory. From any thread but the loop. */
-final class PageCache {
+public final class PageCache {
     private static final Logger LOG = LoggerFactory.getLogger(PageCache.class);
     private static final Path LINUX_MEMORY = Path.of("/proc/meminfo");
     private static final Path LINUX_PROCESS = Path.of("/proc/self/status");
@@ -17,7 +17,7 @@ final class PageCache {
     private PageCache() {}
 
     /** Whether the data fits, with some reserve for other programs. */
-    static boolean holds(long dataBytes) {
+    public static boolean holds(long dataBytes) {
         return dataBytes <= bytes() / 4 * 3;
     }
 
@@ -25,7 +25,7 @@ final class PageCache {
      * Memory that is free or can be freed; the page cache, and with it what it holds of LMDB's file, is part of it. A container's limit
      * counts the page cache too, and leaves it what this process does not take itself.
      */
-    static long bytes() {
+    public static long bytes() {
         // Of the container, if there is one.
         long total =
                 ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean machine

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Switches read-ahead for LMDB's main file while it is open. LMDB itself sets it only when it opens the file, and does not tell where it has mapped it,
  * so the map is looked up in Linux's list. For one thread at a time.
  */
-final class ReadAhead {
+public final class ReadAhead {
     private static final Logger LOG = LoggerFactory.getLogger(ReadAhead.class);
     private static final Path MAPS = Path.of("/proc/self/maps");
 
@@ -23,7 +23,7 @@ final class ReadAhead {
     private @Nullable Object offFor;
     private boolean unavailable;
 
-    ReadAhead(Path file) {
+    public ReadAhead(Path file) {
         this.file = file;
     }
 
@@ -31,7 +31,7 @@ final class ReadAhead {
      * Whether a page fault should load the neighbouring pages too, when the file is opened. If the file fits into memory, that soon has it cached after a
      * start. If it does not, each read of a record would load megabytes and drop them unread.
      */
-    static boolean isWanted(StorageConfig.ReadMode mode, long fileBytes) {
+    public static boolean isWanted(StorageConfig.ReadMode mode, long fileBytes) {
         return switch (mode) {
             case LOOP -> true;
             case POOL -> false;
@@ -39,7 +39,7 @@ final class ReadAhead {
         };
     }
 
-    void set(boolean on) {
+    public void set(boolean on) {
         if (unavailable) {
             return;
         }

@@ -16,7 +16,7 @@ import org.lmdbjava.Txn;
  * Writes a new {@code data.mdb} from the entries that a repair reads out of a damaged one. The new file has checksums of its own, and names the tables
  * that were lost, so that the node rebuilds them. For one thread and one repair.
  */
-final class RepairedFile implements AutoCloseable {
+public final class RepairedFile implements AutoCloseable {
     private static final int ENTRIES_OF_A_TRANSACTION = 16_384;
 
     private final Path file;
@@ -25,13 +25,13 @@ final class RepairedFile implements AutoCloseable {
     private final MutationWriter writer = new MutationWriter();
 
     /** @param folder exists and is empty */
-    RepairedFile(Path folder, long mapBytes) throws IOException {
+    public RepairedFile(Path folder, long mapBytes) throws IOException {
         this.file = LmdbFile.ofEnvironment(folder);
         this.copy = new MainEnvironment(folder, mapBytes, false);
         copy.sums.beginWith(TableSums.ofEmptyTables());
     }
 
-    void add(TableMutation entry) {
+    public void add(TableMutation entry) {
         unwritten.add(entry);
         if (unwritten.size() == ENTRIES_OF_A_TRANSACTION) {
             try (Txn<ByteBuffer> txn = copy.env.txnWrite()) {
@@ -43,7 +43,7 @@ final class RepairedFile implements AutoCloseable {
     }
 
     /** Stores the facts of the damaged file, adds these tables to those that it had already lost, and syncs the new file. */
-    void finish(Map<Bytes, Bytes> facts, Set<Table> lost) throws IOException {
+    public void finish(Map<Bytes, Bytes> facts, Set<Table> lost) throws IOException {
         long lostTables = Fact.LOST_TABLES.in(facts);
         for (Table table : lost) {
             lostTables |= Fact.bitOf(table);

@@ -15,17 +15,17 @@ import org.slf4j.LoggerFactory;
  * Turns files that cannot be read into files with zeros in those places, if an operator has asked for that (rules.md R10). The checksums reject the zeros,
  * so the node repairs or reports them like any other damage. For one thread and one start.
  */
-final class Salvage {
+public final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
 
     private final boolean wanted;
     private final List<RunInfo> damagedRuns = new ArrayList<>();
 
-    Salvage(boolean wanted) {
+    public Salvage(boolean wanted) {
         this.wanted = wanted;
     }
 
-    boolean isWanted() {
+    public boolean isWanted() {
         return wanted;
     }
 
@@ -41,7 +41,7 @@ final class Salvage {
     }
 
     /** Returns whether anything was replaced. */
-    boolean makeReadable(Path file, long length) throws IOException {
+    public boolean makeReadable(Path file, long length) throws IOException {
         long replaced = UnreadablePages.replaceByZeros(file, length);
         if (replaced > 0) {
             LOG.warn("{} is damaged: the node has given up {} bytes that were missing or unreadable", file, replaced);
@@ -49,11 +49,11 @@ final class Salvage {
         return replaced > 0;
     }
 
-    List<RunInfo> damagedRuns() {
+    public List<RunInfo> damagedRuns() {
         return damagedRuns;
     }
 
-    boolean hasDamagedValueFile() {
+    public boolean hasDamagedValueFile() {
         return damagedRuns.stream().anyMatch(run -> run.range().equals(RangeId.VALUES));
     }
 }

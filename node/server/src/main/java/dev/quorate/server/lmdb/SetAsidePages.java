@@ -11,7 +11,7 @@ import org.lmdbjava.Txn;
  * Values in {@code data.mdb} that only take space. LMDB copies pages in order to change them, deletions included, and when the disk has none left,
  * it gets these. Callers hold the lock of the {@link LmdbTables}.
  */
-final class SetAsidePages {
+public final class SetAsidePages {
     /** The last keys of their table, and the only ones whose values have pages of their own. */
     private static final String KEY_PREFIX = "set-aside-";
 
@@ -29,7 +29,7 @@ final class SetAsidePages {
         this.growth = growth;
     }
 
-    static boolean isKey(Bytes key) {
+    public static boolean isKey(Bytes key) {
         return key.utf8().startsWith(KEY_PREFIX);
     }
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Returns the space of old records to the file system, and keeps the room that this needs. Its thread estimates the live data, begins
  * {@link Compactions}, sets the threshold of merges, and sizes the {@link SpareFile}. docs/internals/space.md has the rules.
  */
-final class SpaceKeeper implements MergeAdvisor {
+public final class SpaceKeeper implements MergeAdvisor {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -58,7 +58,7 @@ final class SpaceKeeper implements MergeAdvisor {
     private static final int LONGEST_ESTIMATE_SECONDS = 60;
 
     /** A compaction merges only runs, so it waits until the writes before it are flushed. Any thread may call. */
-    interface Flushes {
+    public interface Flushes {
         /** The checkpoint whose records all readers can see. */
         long flushedLsn();
 
@@ -97,7 +97,7 @@ final class SpaceKeeper implements MergeAdvisor {
     private long nextLimitsNanos = windowNanos;
     private long nextSpareNanos = windowNanos;
 
-    SpaceKeeper(
+    public SpaceKeeper(
             StorageConfig config,
             DiskSpace disk,
             LmdbTables tables,
@@ -119,25 +119,25 @@ final class SpaceKeeper implements MergeAdvisor {
         this.fatalErrors = fatalErrors;
     }
 
-    void start() {
+    public void start() {
         merger.advise(this);
         thread.start();
     }
 
-    void close() throws InterruptedException {
+    public void close() throws InterruptedException {
         closed = true;
         LockSupport.unpark(thread);
         thread.join();
     }
 
     /** From any thread: compacts all that was committed before. */
-    void compact() {
+    public void compact() {
         compactions.request(log.appendedLsn());
         LockSupport.unpark(thread);
     }
 
     /** From any thread. */
-    void removed(KeyRange hashes, long bytes) {
+    public void removed(KeyRange hashes, long bytes) {
         KeyHash first = RunReader.firstOf(hashes);
         KeyHash last = RunReader.lastOf(hashes);
         if (bytes > 0 && first != null && last != null && runs.isInUse()) {
@@ -146,15 +146,14 @@ final class SpaceKeeper implements MergeAdvisor {
     }
 
     /** Returns when the merges under way have ended. A flush that fills the disk again and again would make each of them fail. */
-    void awaitRunningMerges() throws InterruptedException {
+    public void awaitRunningMerges() throws InterruptedException {
         List<Merge> before = merger.running();
         while (!Collections.disjoint(before, merger.running())) {
             TimeUnit.NANOSECONDS.sleep(BUSY_PERIOD_NANOS);
         }
     }
 
-    @Nullable
-    CompactionProgress compaction() {
+    public @Nullable CompactionProgress compaction() {
         CompactionProgress progress = compactions.progress();
         String obstacle = obstacle();
         return progress == null || obstacle.isEmpty()
@@ -172,12 +171,12 @@ final class SpaceKeeper implements MergeAdvisor {
         return flushWaits ? Objects.requireNonNullElse(room.shortage(), "") : "";
     }
 
-    List<String> warnings() {
+    public List<String> warnings() {
         return warnings;
     }
 
     /** From any thread, cheap. */
-    FileUsage usage() {
+    public FileUsage usage() {
         RunRange root = runs.root();
         long logBytes = log.segments() * config.segmentBytes();
         long spareBytes = room.spare().bytes();
@@ -191,7 +190,7 @@ final class SpaceKeeper implements MergeAdvisor {
                 root.runCount());
     }
 
-    void publish(Metrics metrics) {
+    public void publish(Metrics metrics) {
         metrics.gauge("storage_live_bytes", "Estimate of the live data", () -> usage().liveBytes());
         metrics.gauge("storage_disk_in_use_bytes", "All files of the node", () -> usage().inUseBytes());
         metrics.gauge("storage_spare_bytes", "Room held for deletes on a full disk", () -> usage().spareBytes());

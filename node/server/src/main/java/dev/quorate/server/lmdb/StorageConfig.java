@@ -86,7 +86,7 @@ public record StorageConfig(
         return logLimits().batchBytes();
     }
 
-    CommitLog.Limits logLimits() {
+    public CommitLog.Limits logLimits() {
         return new CommitLog.Limits(segmentBytes, queueBytes);
     }
 }

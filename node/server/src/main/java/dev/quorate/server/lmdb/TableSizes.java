@@ -9,7 +9,7 @@ import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /** How the pages of {@code data.mdb} are used, as of the last commit and the last step of the conversion. Any thread may read the figures. */
-final class TableSizes {
+public final class TableSizes {
     /** Pages 0 and 1. */
     private static final int META_PAGES = 2;
 
@@ -54,49 +54,49 @@ final class TableSizes {
     }
 
     /** That much of the old tree no longer counts as data. */
-    void accountForConversion(Path file, long bytes) throws IOException {
+    public void accountForConversion(Path file, long bytes) throws IOException {
         convertedBytes = bytes;
         holeBytes = Math.max(0, extentBytes - DiskBlocks.allocatedBytes(file));
     }
 
-    int pageBytes() {
+    public int pageBytes() {
         return pageBytes;
     }
 
-    long extentBytes() {
+    public long extentBytes() {
         return extentBytes;
     }
 
     /** The pages of the B-tree of records, converted or not. */
-    long oldTreeBytes() {
+    public long oldTreeBytes() {
         return oldTreeBytes;
     }
 
-    long otherTablesBytes() {
+    public long otherTablesBytes() {
         return Math.max(0, treeBytes - oldTreeBytes);
     }
 
     /** What the conversion has punched out of the file. */
-    long holeBytes() {
+    public long holeBytes() {
         return holeBytes;
     }
 
     /** Bytes of the file that were used and are free: they take data without any free disk. */
-    long reusableBytes() {
+    public long reusableBytes() {
         return Math.max(0, extentBytes - treeBytes);
     }
 
     /** Bytes of the file that hold data. */
-    long liveMainBytes() {
+    public long liveMainBytes() {
         return Math.max(0, treeBytes - convertedBytes - setAsideBytes);
     }
 
     /** What the file takes on the disk. */
-    long mainFileBytes() {
+    public long mainFileBytes() {
         return Math.max(0, extentBytes - holeBytes());
     }
 
-    long setAsideBytes() {
+    public long setAsideBytes() {
         return setAsideBytes;
     }
 

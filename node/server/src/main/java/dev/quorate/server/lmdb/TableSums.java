@@ -20,7 +20,7 @@ import org.lmdbjava.Txn;
  * u64 transaction | u8 count {u64 fact} | {u8 table, u64 sum} | u32 crc32c of all before
  * </pre>
  */
-final class TableSums {
+public final class TableSums {
     private static final Bytes KEY = Bytes.utf8("checksums");
 
     /**
@@ -29,14 +29,14 @@ final class TableSums {
      * @param facts in the order of {@link Fact}
      * @param sums without the tables that no start has read in full since an earlier release wrote them
      */
-    record StoredSums(long transaction, List<Long> facts, Map<Table, Long> sums) {
+    public record StoredSums(long transaction, List<Long> facts, Map<Table, Long> sums) {
         /** The undecoded entry among facts that were read without LMDB; null if the file has none. */
-        static @Nullable Bytes entryAmong(Map<Bytes, Bytes> facts) {
+        public static @Nullable Bytes entryAmong(Map<Bytes, Bytes> facts) {
             return facts.get(KEY);
         }
 
         /** Null if the entry is damaged. */
-        static @Nullable StoredSums decode(Bytes stored) {
+        public static @Nullable StoredSums decode(Bytes stored) {
             int end = stored.length() - Integer.BYTES;
             ByteBuffer in = stored.asReadOnlyBuffer();
             if (end <= Long.BYTES || in.getInt(end) != crc(stored.unsafeArray(), end)) {
@@ -59,7 +59,7 @@ final class TableSums {
         }
 
         /** How often a node had started on this file. */
-        long starts() {
+        public long starts() {
             return facts.get(Fact.START_ID.ordinal()) >> Integer.SIZE;
         }
 
@@ -85,14 +85,14 @@ final class TableSums {
     private final ByteBuffer value = ByteBuffer.allocateDirect(256);
 
     /** The share of one entry in the sum of its table. */
-    static long of(Bytes key, ByteBuffer value) {
+    public static long of(Bytes key, ByteBuffer value) {
         CRC32C crc = new CRC32C();
         crc.update(key.unsafeArray(), 0, key.length());
         crc.update(value.duplicate());
         return crc.getValue();
     }
 
-    static Map<Table, Long> ofEmptyTables() {
+    public static Map<Table, Long> ofEmptyTables() {
         Map<Table, Long> sums = new EnumMap<>(Table.class);
         for (Table table : Table.values()) {
             sums.put(table, 0L);

@@ -26,7 +26,7 @@ import org.lmdbjava.Txn;
  * Replaces {@code data.mdb}, which never shrinks, by a copy without the old tree and without free pages. Flushes go on meanwhile: the keys that they change
  * are copied again, and only the last step holds them up. For one thread and one attempt.
  */
-final class TablesCopy {
+public final class TablesCopy {
     private static final String FOLDER = "next";
 
     private static final long STEP_BYTES = 4 << 20;
@@ -48,7 +48,7 @@ final class TablesCopy {
     // Guarded by the tables.
     private List<ChangedKey> changed = new ArrayList<>();
 
-    TablesCopy(LmdbTables tables) {
+    public TablesCopy(LmdbTables tables) {
         this.tables = tables;
         this.source = tables.environment();
         this.folder = folderBeside(tables.file());
@@ -56,12 +56,12 @@ final class TablesCopy {
     }
 
     /** Where a copy is written until it takes the place of the file. */
-    static Path folderBeside(Path file) {
+    public static Path folderBeside(Path file) {
         return file.resolveSibling(FOLDER);
     }
 
     /** Deletes what is left of a copy. */
-    static void deleteBeside(Path file) throws IOException {
+    public static void deleteBeside(Path file) throws IOException {
         Path folder = folderBeside(file);
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.list(folder)) {
@@ -74,7 +74,7 @@ final class TablesCopy {
     }
 
     /** Call when the manifest lists no range of the old tree. Returns false if the copy could not keep up; then, as after a lack of room, nothing has changed. */
-    boolean replaceFile(Pace pace) throws IOException {
+    public boolean replaceFile(Pace pace) throws IOException {
         try {
             MainEnvironment copy = tables.newEnvironment(DataDirectory.create(folder));
             try {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a branch, the first six bytes of a node are the number of a child, and the first node has no key.
  */
-final class TreePages implements AutoCloseable {
+public final class TreePages implements AutoCloseable {
     private static final int BRANCH = 1;
     private static final int LEAF = 2;
     private static final int OVERFLOW = 4;
@@ -39,22 +39,22 @@ final class TreePages implements AutoCloseable {
     private static final int TRANSACTION_AT = 144;
 
     /** An empty tree has depth 0. */
-    record TreeRoot(long page, int depth) {
+    public record TreeRoot(long page, int depth) {
         static TreeRoot at(ByteBuffer bytes, int offset) {
             return new TreeRoot(bytes.getLong(offset + 40), bytes.getChar(offset + 6));
         }
     }
 
     /** All that LMDB stores about a tree. */
-    record TreeRecord(int flags, TreeRoot root, long branches, long leaves, long overflows, long entries) {
+    public record TreeRecord(int flags, TreeRoot root, long branches, long leaves, long overflows, long entries) {
         private static final int BYTES = 48;
 
-        static TreeRecord empty() {
+        public static TreeRecord empty() {
             return new TreeRecord(0, new TreeRoot(-1, 0), 0, 0, 0, 0);
         }
 
         /** The value of an entry of the catalog; null if the entry cannot hold one. */
-        static @Nullable TreeRecord in(PageNode entry) {
+        public static @Nullable TreeRecord in(PageNode entry) {
             return entry.overflows() || entry.valueBytes() != BYTES ? null : at(entry.page(), entry.valueAt());
         }
 
@@ -70,32 +70,32 @@ final class TreePages implements AutoCloseable {
     }
 
     /** The state of the file after one transaction. The catalog maps the name of each database to its {@link TreeRecord}. */
-    record Snapshot(long transaction, TreeRecord freeList, TreeRecord catalog) {}
+    public record Snapshot(long transaction, TreeRecord freeList, TreeRecord catalog) {}
 
     /** An entry of a leaf, or a child of a branch. */
-    record PageNode(ByteBuffer page, int offset) {
-        Bytes key() {
+    public record PageNode(ByteBuffer page, int offset) {
+        public Bytes key() {
             return Bytes.copyOf(page.slice(offset + NODE_HEADER_BYTES, page.getChar(offset + 6)));
         }
 
-        long child() {
+        public long child() {
             return valueBytes() | ((long) page.getChar(offset + 4) << Integer.SIZE);
         }
 
-        long valueBytes() {
+        public long valueBytes() {
             return Integer.toUnsignedLong(page.getInt(offset));
         }
 
         /** Of an entry. */
-        int flags() {
+        public int flags() {
             return page.getChar(offset + 4);
         }
 
-        boolean overflows() {
+        public boolean overflows() {
             return (flags() & HAS_OVERFLOW) != 0;
         }
 
-        long firstOverflowPage() {
+        public long firstOverflowPage() {
             return page.getLong(valueAt());
         }
 
@@ -109,7 +109,7 @@ final class TreePages implements AutoCloseable {
     private final long fileBytes;
     private final int pageBytes;
 
-    TreePages(Path path, int pageBytes) throws IOException {
+    public TreePages(Path path, int pageBytes) throws IOException {
         this.path = path;
         this.fileBytes = Files.size(path);
         this.file = new RandomAccessFile(path.toFile(), "r");
@@ -117,12 +117,12 @@ final class TreePages implements AutoCloseable {
     }
 
     /** The key of this table's tree in the catalog. */
-    static Bytes nameOf(Table table) {
+    public static Bytes nameOf(Table table) {
         return Bytes.utf8(MainEnvironment.nameOf(table));
     }
 
     /** The key in the catalog of the tree that holds each {@link Fact} and the manifest. */
-    static Bytes nameOfFacts() {
+    public static Bytes nameOfFacts() {
         return Bytes.utf8(MainEnvironment.FACTS);
     }
 
@@ -133,7 +133,7 @@ final class TreePages implements AutoCloseable {
     }
 
     /** Those of both meta pages, the present one first. Not during a write. */
-    List<Snapshot> snapshots() throws IOException {
+    public List<Snapshot> snapshots() throws IOException {
         return Stream.of(read(0, pageBytes), read(pageBytes, pageBytes))
                 .map(meta -> new Snapshot(
                         meta.getLong(TRANSACTION_AT),
@@ -144,12 +144,12 @@ final class TreePages implements AutoCloseable {
     }
 
     /** Not during a write. */
-    long lastTransaction() throws IOException {
+    public long lastTransaction() throws IOException {
         return meta().getLong(TRANSACTION_AT);
     }
 
     /** Maps the number of a transaction to a count and so many page numbers, all u64. Not during a write. */
-    TreeRoot freeList() throws IOException {
+    public TreeRoot freeList() throws IOException {
         return TreeRoot.at(meta(), FREE_LIST_AT);
     }
 
@@ -167,7 +167,7 @@ final class TreePages implements AutoCloseable {
     }
 
     /** In the order of their keys, from the leaf on which a search for {@code first} ends to that for {@code last}. Reads only branches. */
-    long[] leaves(TreeRoot tree, Bytes first, Bytes last, Comparator<Bytes> order) throws IOException {
+    public long[] leaves(TreeRoot tree, Bytes first, Bytes last, Comparator<Bytes> order) throws IOException {
         long[] level = tree.depth() == 0 ? new long[0] : new long[] {tree.page()};
         for (int depth = 1; depth < tree.depth(); depth++) {
             LongStream.Builder below = LongStream.builder();
@@ -188,12 +188,12 @@ final class TreePages implements AutoCloseable {
     }
 
     /** Empty unless the page is a sound branch. */
-    List<PageNode> children(long branch) throws IOException {
+    public List<PageNode> children(long branch) throws IOException {
         return nodes(branch, BRANCH);
     }
 
     /** Empty unless the page is a sound leaf. */
-    List<PageNode> entries(long leaf) throws IOException {
+    public List<PageNode> entries(long leaf) throws IOException {
         return nodes(leaf, LEAF);
     }
 
@@ -215,7 +215,7 @@ final class TreePages implements AutoCloseable {
     }
 
     /** The pages that the value has for itself. Empty if it lies in its leaf, or if the first of them does not confirm it. */
-    LongStream overflowPages(PageNode entry) throws IOException {
+    public LongStream overflowPages(PageNode entry) throws IOException {
         if (!entry.overflows()) {
             return LongStream.empty();
         }
@@ -228,7 +228,7 @@ final class TreePages implements AutoCloseable {
     }
 
     /** How many pages the value has for itself, which may be more than it needs. 0 if the first of them does not confirm it, or the file ends before them. */
-    long overflowCount(PageNode entry) throws IOException {
+    public long overflowCount(PageNode entry) throws IOException {
         long first = entry.firstOverflowPage();
         ByteBuffer header = page(first, OVERFLOW, PAGE_HEADER_BYTES);
         long count = header == null || header.getChar(10) != OVERFLOW ? 0 : header.getInt(12);
@@ -238,7 +238,7 @@ final class TreePages implements AutoCloseable {
     }
 
     /** As {@link #entries} or {@link #children}, and empty too if LMDB would damage the page further when it writes to it. */
-    List<PageNode> writableNodes(long number, boolean leaf) throws IOException {
+    public List<PageNode> writableNodes(long number, boolean leaf) throws IOException {
         int kind = leaf ? LEAF : BRANCH;
         List<PageNode> nodes = nodes(number, kind);
         for (PageNode node : nodes) {
@@ -255,7 +255,7 @@ final class TreePages implements AutoCloseable {
         return nodes;
     }
 
-    ByteBuffer value(PageNode entry) throws IOException {
+    public ByteBuffer value(PageNode entry) throws IOException {
         int length = Math.toIntExact(entry.valueBytes());
         return entry.overflows()
                 ? read(entry.page().getLong(entry.valueAt()) * pageBytes + PAGE_HEADER_BYTES, length)

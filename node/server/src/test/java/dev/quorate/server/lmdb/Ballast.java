@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A small file system in memory, with a file that fills it. Needs root; otherwise the test is skipped. */
-record Ballast(Path mount) implements AutoCloseable {
-    static Ballast onNewDisk(Path mount, int mib) throws IOException, InterruptedException {
+public record Ballast(Path mount) implements AutoCloseable {
+    public static Ballast onNewDisk(Path mount, int mib) throws IOException, InterruptedException {
         Files.createDirectory(mount);
         assumeThat(succeeds("mount", "-t", "tmpfs", "-o", "size=" + mib + "m,mode=700", "tmpfs", mount.toString()))
                 .as("a tmpfs can be mounted (needs root); without it a full disk is not tested")
@@ -19,7 +19,7 @@ record Ballast(Path mount) implements AutoCloseable {
     }
 
     /** Grows or shrinks until so many bytes of the disk are free, or until it is empty. */
-    void leave(long freeBytes) throws IOException {
+    public void leave(long freeBytes) throws IOException {
         try (RandomAccessFile file =
                 new RandomAccessFile(mount.resolve("ballast").toFile(), "rw")) {
             file.setLength(Math.max(0, file.length() - Math.max(0, freeBytes - freeBytes())));
@@ -34,11 +34,11 @@ record Ballast(Path mount) implements AutoCloseable {
         }
     }
 
-    void remove() throws IOException {
+    public void remove() throws IOException {
         Files.delete(mount.resolve("ballast"));
     }
 
-    long freeBytes() {
+    public long freeBytes() {
         return mount.toFile().getUsableSpace();
     }
 

@@ -25,13 +25,13 @@ import java.util.TreeSet;
  * change of a directory that was not synced. Files named {@code *.mdb} lose nothing, since LMDB syncs their commits. No other thread may write
  * during a step.
  */
-class CrashImages implements RunDisk {
+public class CrashImages implements RunDisk {
     private static final int PAGE_BYTES = 4096;
     private static final int PAGE_SIZE_AT = 40;
     private static final int LAST_PAGE_AT = 136;
 
     /** Throws if a node that starts on the image breaks a promise. It may change the image. */
-    interface ImageCheck {
+    public interface ImageCheck {
         void check(Path image) throws IOException;
     }
 
@@ -50,14 +50,14 @@ class CrashImages implements RunDisk {
     private final Map<Object, Inode> inodes = new HashMap<>();
     private final Set<String> steps = new TreeSet<>();
 
-    CrashImages(Path directory, SplittableRandom random, ImageCheck check) {
+    public CrashImages(Path directory, SplittableRandom random, ImageCheck check) {
         this.directory = directory;
         this.random = random;
         this.check = check;
     }
 
     /** Counts all that exists now as durable. Call when the tables are open. */
-    void begin() throws IOException {
+    public void begin() throws IOException {
         inodes.clear();
         look(directory);
         for (Inode inode : inodes.values()) {
@@ -67,7 +67,7 @@ class CrashImages implements RunDisk {
     }
 
     /** The kinds of steps that were checked. */
-    Set<String> steps() {
+    public Set<String> steps() {
         return steps;
     }
 
@@ -126,7 +126,7 @@ class CrashImages implements RunDisk {
     }
 
     /** Replaces the directory by what a loss of power leaves of it. Call with the tables closed. */
-    void losePower() throws IOException {
+    public void losePower() throws IOException {
         Inode root = look(directory);
         FastDirectory.delete(directory);
         build(root, directory, true);

@@ -8,27 +8,27 @@ import java.io.IOException;
 import java.util.List;
 
 /** Gives the tests of other packages the hidden parts of the engine that they need. */
-final class EngineAccess {
+public final class EngineAccess {
     private EngineAccess() {}
 
-    static LmdbStorage open(StorageConfig config, EventLoop loop, FatalErrors fatalErrors, RunDisk disk)
+    public static LmdbStorage open(StorageConfig config, EventLoop loop, FatalErrors fatalErrors, RunDisk disk)
             throws IOException {
         return LmdbStorage.open(config, loop, new SilentMetrics(), fatalErrors, disk);
     }
 
-    static void halt(LmdbStorage storage) throws IOException, InterruptedException {
+    public static void halt(LmdbStorage storage) throws IOException, InterruptedException {
         storage.halt();
     }
 
-    static LmdbTables tablesOf(LmdbStorage storage) {
+    public static LmdbTables tablesOf(LmdbStorage storage) {
         return storage.shared().tables;
     }
 
-    static Headroom roomOf(LmdbStorage storage) {
+    public static Headroom roomOf(LmdbStorage storage) {
         return storage.shared().room;
     }
 
-    static void flush(MemoryTable frozen, long checkpoint, LmdbTables tables) throws IOException {
+    public static void flush(MemoryTable frozen, long checkpoint, LmdbTables tables) throws IOException {
         new RunFlush(List.of(frozen), checkpoint).writeTo(tables, Pace.FULL_SPEED);
     }
 }

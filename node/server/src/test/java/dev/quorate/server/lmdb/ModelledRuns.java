@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs without threads, beside a map of what they must hold. */
-final class ModelledRuns implements AutoCloseable {
+public final class ModelledRuns implements AutoCloseable {
     private static final int REMOVED = -1;
 
     private final Path directory;
@@ -35,7 +35,7 @@ final class ModelledRuns implements AutoCloseable {
     private long lsn;
     private LmdbTables tables;
 
-    ModelledRuns(Path directory, RunDisk disk) throws IOException {
+    public ModelledRuns(Path directory, RunDisk disk) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.disk = disk;
         this.tables = TestTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP, disk);
@@ -46,16 +46,16 @@ final class ModelledRuns implements AutoCloseable {
         return new KeyHash(new SplittableRandom(number).nextLong(), number).toBytes();
     }
 
-    LmdbTables tables() {
+    public LmdbTables tables() {
         return tables;
     }
 
-    RunRange root() {
+    public RunRange root() {
         return tables.runs().root();
     }
 
     /** The flush also adds to the main file, as hints and feeds do. */
-    void flush(IntStream keys, int valueBytes, int otherBytes) throws IOException {
+    public void flush(IntStream keys, int valueBytes, int otherBytes) throws IOException {
         byte[] value = new byte[Math.max(0, valueBytes)];
         Arrays.fill(value, (byte) lsn);
         WriteBatch batch =
@@ -71,18 +71,18 @@ final class ModelledRuns implements AutoCloseable {
         records.forEach(record -> model.put(record.key(), record.value()));
     }
 
-    void flushDeletes(IntStream keys, int otherBytes) throws IOException {
+    public void flushDeletes(IntStream keys, int otherBytes) throws IOException {
         flush(keys, REMOVED, otherBytes);
     }
 
-    Merge merge(RangeId id, boolean intoQuarters) throws IOException {
+    public Merge merge(RangeId id, boolean intoQuarters) throws IOException {
         RunRange range = Objects.requireNonNull(root().find(id));
         Merge merge = new Merge(range, range.runs(), intoQuarters || range.isDivided());
         tables.runs().merge(merge, Pace.FULL_SPEED);
         return merge;
     }
 
-    void check() {
+    public void check() {
         RunReader reader = tables.runs().newReader();
         assertThat(model.keySet().stream().filter(key -> !Objects.equals(reader.get(key), model.get(key))))
                 .as("keys with a wrong answer")

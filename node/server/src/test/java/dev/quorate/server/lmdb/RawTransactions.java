@@ -6,16 +6,16 @@ import java.util.List;
 import org.lmdbjava.Txn;
 
 /** Transactions on {@code data.mdb} that {@link LmdbTables} does not offer. */
-final class RawTransactions {
+public final class RawTransactions {
     private RawTransactions() {}
 
     /** It keeps its pages from being used again until the caller closes it. */
-    static Txn<ByteBuffer> beginRead(LmdbTables tables) {
+    public static Txn<ByteBuffer> beginRead(LmdbTables tables) {
         return tables.environment().env.txnRead();
     }
 
     /** Such a release counts its start, and leaves the checksums as they are. */
-    static void commitAsEarlierRelease(LmdbTables tables, List<TableMutation> changes) {
+    public static void commitAsEarlierRelease(LmdbTables tables, List<TableMutation> changes) {
         MainEnvironment main = tables.environment();
         MutationWriter writer = new MutationWriter();
         try (Txn<ByteBuffer> txn = main.env.txnWrite()) {

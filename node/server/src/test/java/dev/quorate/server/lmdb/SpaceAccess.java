@@ -2,10 +2,10 @@ package dev.quorate.server.lmdb;
 
 
 /** Gives the tests of other packages the hidden figures of this one. */
-final class SpaceAccess {
+public final class SpaceAccess {
     private SpaceAccess() {}
 
-    static long spareBytes(Headroom room) {
+    public static long spareBytes(Headroom room) {
         return room.spare().bytes();
     }
 }

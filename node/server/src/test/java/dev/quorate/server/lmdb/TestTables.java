@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Opens the tables as an ordinary start does: with the check of {@code data.mdb}, and without salvage. */
-final class TestTables {
+public final class TestTables {
     private TestTables() {}
 
-    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads) throws IOException {
+    public static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads) throws IOException {
         return open(directory, mapBytes, reads, RunDisk.REAL);
     }
 
-    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk)
+    public static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk)
             throws IOException {
         return CheckedTables.open(directory, mapBytes, reads, disk, new Salvage(false));
     }
