@@ -3,7 +3,7 @@ package dev.quorate.benchmarks.micro;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.version.RecordCodecBenchmark;
-import dev.quorate.server.lmdb.MemoryTableBenchmark;
+import dev.quorate.server.storage.memtable.MemoryTableBenchmark;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.stream.Stream;

@@ -35,6 +35,19 @@ class ArchitectureTest {
             .map(name -> SERVER + "." + name)
             .toList();
 
+    /** Each package may use only those before it. */
+    private static final List<String> STORAGE_PACKAGES = Stream.of(
+                    "storage",
+                    "storage.runs",
+                    "storage.memtable",
+                    "storage.lmdb",
+                    "storage.damage",
+                    "storage.space",
+                    "storage.conversion",
+                    "storage.engine")
+            .map(name -> SERVER + "." + name)
+            .toList();
+
     private static final JavaClasses CLASSES =
             new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages(SERVER);
     private static final String SHARED_TYPES =
@@ -56,29 +69,48 @@ class ArchitectureTest {
 
     @Test
     void everyGrpcPackageHasAPlaceInTheOrder() {
-        assertThat(CLASSES.stream().map(JavaClass::getPackageName).distinct())
-                .filteredOn(name -> name.startsWith(SERVER + ".grpc"))
-                .containsExactlyInAnyOrderElementsOf(GRPC_PACKAGES);
+        assertAreAllPackages(GRPC_PACKAGES);
     }
 
     @Test
     void grpcPackagesUseOnlyEarlierOnes() {
-        for (int later = 1; later < GRPC_PACKAGES.size(); later++) {
+        assertUseOnlyEarlierOnes(GRPC_PACKAGES);
+    }
+
+    @Test
+    void everyStoragePackageHasAPlaceInTheOrder() {
+        assertAreAllPackages(STORAGE_PACKAGES);
+    }
+
+    @Test
+    void storagePackagesUseOnlyEarlierOnes() {
+        assertUseOnlyEarlierOnes(STORAGE_PACKAGES);
+    }
+
+    /** @param order begins with the parent of the others */
+    private static void assertAreAllPackages(List<String> order) {
+        assertThat(CLASSES.stream().map(JavaClass::getPackageName).distinct())
+                .filteredOn(name -> name.startsWith(order.get(0)))
+                .containsExactlyInAnyOrderElementsOf(order);
+    }
+
+    private static void assertUseOnlyEarlierOnes(List<String> order) {
+        for (int later = 1; later < order.size(); later++) {
             noClasses()
                     .that()
-                    .resideInAnyPackage(GRPC_PACKAGES.subList(0, later).toArray(String[]::new))
+                    .resideInAnyPackage(order.subList(0, later).toArray(String[]::new))
                     .should()
                     .dependOnClassesThat()
-                    .resideInAPackage(GRPC_PACKAGES.get(later))
+                    .resideInAPackage(order.get(later))
                     .check(CLASSES);
         }
     }
 
     @Test
-    void lmdbStaysInLmdb() {
+    void lmdbStaysInStorage() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(SERVER + ".lmdb..")
+                .resideOutsideOfPackage(SERVER + ".storage..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.lmdbjava..")

@@ -10,7 +10,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.ConfigFile;
-import dev.quorate.server.lmdb.LmdbStorage;
+import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.IdentityException;
 import io.grpc.ManagedChannel;

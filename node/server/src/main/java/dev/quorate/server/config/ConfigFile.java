@@ -12,7 +12,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
-import dev.quorate.server.lmdb.StorageConfig;
+import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
 import java.nio.file.Files;

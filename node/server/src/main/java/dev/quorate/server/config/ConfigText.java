@@ -6,7 +6,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
-import dev.quorate.server.lmdb.StorageConfig;
+import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.math.BigDecimal;
 import java.security.SecureRandom;

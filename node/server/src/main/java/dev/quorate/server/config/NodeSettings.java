@@ -10,7 +10,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
-import dev.quorate.server.lmdb.StorageConfig;
+import dev.quorate.server.storage.StorageConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

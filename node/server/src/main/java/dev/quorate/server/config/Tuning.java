@@ -6,7 +6,7 @@ import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
-import dev.quorate.server.lmdb.StorageConfig;
+import dev.quorate.server.storage.StorageConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
-import dev.quorate.server.lmdb.DirectoryInUseException;
+import dev.quorate.server.storage.DirectoryInUseException;
 import dev.quorate.server.system.IdentityException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

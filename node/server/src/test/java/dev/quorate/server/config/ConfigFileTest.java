@@ -12,7 +12,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.runtime.ScanRates;
-import dev.quorate.server.lmdb.StorageConfig;
+import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.zstd.Carts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

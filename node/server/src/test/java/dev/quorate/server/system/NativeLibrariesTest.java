@@ -3,7 +3,7 @@ package dev.quorate.server.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.server.lmdb.LmdbStorage;
+import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -59,7 +59,7 @@ import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.kv.KvCodec;
 import dev.quorate.server.grpc.monitoring.ProtectionProblems;
 import dev.quorate.server.grpc.peer.ClusterSettings;
-import dev.quorate.server.lmdb.StorageStats;
+import dev.quorate.server.storage.StorageStats;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,0 @@
-package dev.quorate.server.lmdb.runs;
-
-/** Lets the writer of a run pause, or give up with an exception. */
-public interface Pace {
-    Pace FULL_SPEED = () -> {};
-
-    /** Runs after every few megabytes. */
-    void step();
-}

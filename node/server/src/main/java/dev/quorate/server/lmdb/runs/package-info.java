@@ -1,5 +1,0 @@
-/** The records of a node as immutable sorted runs, each an LMDB environment. */
-@NullMarked
-package dev.quorate.server.lmdb.runs;
-
-import org.jspecify.annotations.NullMarked;

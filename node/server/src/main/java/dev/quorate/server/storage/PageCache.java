@@ -1,0 +1,60 @@
+package dev.quorate.server.storage;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How much of LMDB's file the system could keep in memory. From any thread but the loop. */
+public final class PageCache {
+    private static final Logger LOG = LoggerFactory.getLogger(PageCache.class);
+    private static final Path LINUX_MEMORY = Path.of("/proc/meminfo");
+    private static final Path LINUX_PROCESS = Path.of("/proc/self/status");
+
+    private PageCache() {}
+
+    /** Whether the data fits, with some reserve for other programs. */
+    public static boolean holds(long dataBytes) {
+        return dataBytes <= bytes() / 4 * 3;
+    }
+
+    /**
+     * Memory that is free or can be freed; the page cache, and with it what it holds of LMDB's file, is part of it. A container's limit
+     * counts the page cache too, and leaves it what this process does not take itself.
+     */
+    public static long bytes() {
+        // Of the container, if there is one.
+        long total =
+                ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean machine
+                        ? machine.getTotalMemorySize()
+                        : 2 * Runtime.getRuntime().maxMemory();
+        try {
+            if (Files.isReadable(LINUX_MEMORY) && Files.isReadable(LINUX_PROCESS)) {
+                long available = bytesAt("MemAvailable:", Files.readAllLines(LINUX_MEMORY));
+                long own = bytesAt("RssAnon:", Files.readAllLines(LINUX_PROCESS));
+                if (available >= 0 && own >= 0) {
+                    return Math.max(0, Math.min(available, total - own));
+                }
+            }
+        } catch (IOException failure) {
+            LOG.warn(
+                    "cannot read {}, so the node uses half of the machine's memory as its estimate: {}",
+                    LINUX_MEMORY,
+                    failure.toString());
+        }
+        return total / 2;
+    }
+
+    /** Negative if the lines do not say. */
+    static long bytesAt(String name, List<String> lines) {
+        for (String line : lines) {
+            if (line.startsWith(name)) {
+                return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
+            }
+        }
+        return -1;
+    }
+}

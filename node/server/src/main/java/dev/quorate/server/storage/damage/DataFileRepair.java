@@ -1,0 +1,139 @@
+package dev.quorate.server.storage.damage;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.server.storage.DataDirectory;
+import dev.quorate.server.storage.LmdbFile;
+import dev.quorate.server.storage.LmdbFile.FileHeader;
+import dev.quorate.server.storage.lmdb.RepairedFile;
+import dev.quorate.server.storage.lmdb.TableSums;
+import dev.quorate.server.storage.lmdb.TablesCopy;
+import dev.quorate.server.storage.lmdb.TreePages;
+import dev.quorate.server.system.DamageAdvice;
+import dev.quorate.server.system.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Objects;
+import org.lmdbjava.LmdbException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a damaged {@code data.mdb} by a copy of its sound tables, before LMDB opens it. The copy names the tables that it lacks, which core then fills
+ * from the records (rules.md R9). For one thread and one start.
+ */
+public final class DataFileRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(DataFileRepair.class);
+
+    /** An empty file beside {@code data.mdb}, which makes the next start read all tables in full. */
+    private static final String CHECK_ALL = "check";
+
+    private final Path file;
+    private final long mapBytes;
+
+    DataFileRepair(Path file, long mapBytes) {
+        this.file = file;
+        this.mapBytes = mapBytes;
+    }
+
+    /** For a process that has to end because LMDB has met a damaged page. Returns the error with the next step. */
+    public static CorruptStorageException askOfNextStart(Path file, Throwable finding) {
+        try {
+            DurableFile.write(file.resolveSibling(CHECK_ALL), new byte[0]);
+        } catch (IOException unwritable) {
+            finding.addSuppressed(unwritable);
+        }
+        return new CorruptStorageException(
+                file + " is damaged (LMDB: " + finding.getMessage() + "). Next: check the disk, and start the node"
+                        + " again, which then rebuilds the damaged table. If it ends like this again, "
+                        + DamageAdvice.SALVAGE,
+                finding);
+    }
+
+    /**
+     * Returns the sums of the tables, as far as they are known, when the file is absent, sound or repaired. Throws {@link CorruptStorageException} otherwise.
+     *
+     * @param thorough whether to read large tables too, even if no process has asked for that
+     */
+    Map<Table, Long> prepare(boolean thorough) throws IOException {
+        if (LmdbFile.isAbsentOrEmpty(file)) {
+            return TableSums.ofEmptyTables();
+        }
+        FileHeader header = LmdbFile.header(file);
+        Path asked = file.resolveSibling(CHECK_ALL);
+        boolean all = thorough || header.truncation() != null || Files.exists(asked);
+        try (TreePages pages = new TreePages(file, header.pageBytes())) {
+            DataFileCheck check = check(pages, header, all);
+            if (!check.findings().isEmpty() && !all) {
+                check = check(pages, header, true);
+            }
+            if (!check.findings().isEmpty() || header.truncation() != null) {
+                replace(pages, header, check);
+            }
+            Files.deleteIfExists(asked);
+            return check.sums();
+        }
+    }
+
+    private DataFileCheck check(TreePages pages, FileHeader header, boolean thorough) {
+        try {
+            return DataFileCheck.of(pages, header.lastPage(), thorough);
+        } catch (IOException irreplaceable) {
+            throw beyondRepair(header, String.valueOf(irreplaceable.getMessage()));
+        }
+    }
+
+    private CorruptStorageException beyondRepair(FileHeader header, String finding) {
+        return Objects.requireNonNullElseGet(
+                header.truncation(),
+                () -> new CorruptStorageException(file + " is damaged, and the node cannot repair it: " + finding
+                        + ". Next: " + DamageAdvice.START_EMPTY));
+    }
+
+    private void replace(TreePages pages, FileHeader header, DataFileCheck check) throws IOException {
+        String findings = check.findings().isEmpty() ? "it is truncated" : String.join("; ", check.findings());
+        if (check.holdsRecords() || check.isOfLaterRelease()) {
+            throw beyondRepair(header, findings);
+        }
+        Path folder = TablesCopy.folderBeside(file);
+        TablesCopy.deleteBeside(file);
+        try {
+            try (RepairedFile copy = new RepairedFile(DataDirectory.create(folder), mapBytes)) {
+                fill(copy, pages, check);
+            }
+            Files.move(LmdbFile.ofEnvironment(folder), file, StandardCopyOption.ATOMIC_MOVE);
+            DiskLogFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
+        } catch (IOException | LmdbException failure) {
+            throw new IOException(
+                    file + " is damaged (" + findings + "), and its sound tables cannot be copied: "
+                            + failure.getMessage() + ". Nothing was changed. Next: free space or enlarge storage.map,"
+                            + " and start the node again. If the disk is broken, " + DamageAdvice.START_EMPTY,
+                    failure);
+        } finally {
+            TablesCopy.deleteBeside(file);
+        }
+        LOG.warn(
+                "{} was damaged: {}. The node has replaced it by a copy of its sound tables, and no record is lost. Next: check the disk",
+                file,
+                findings);
+    }
+
+    private static void fill(RepairedFile copy, TreePages pages, DataFileCheck check) throws IOException {
+        for (Table table : Table.values()) {
+            if (table != Table.DATA && !check.lostTables().contains(table)) {
+                var unused = new TreeWalk(pages)
+                        .read(
+                                check.tree(table).root(),
+                                (key, entry) ->
+                                        copy.add(new TableMutation(table, key, Bytes.copyOf(pages.value(entry)))));
+            }
+        }
+        copy.finish(check.facts(), check.lostTables());
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorate.server.storage.damage;
+
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.storage.LmdbFile;
+import dev.quorate.server.storage.runs.RunFolder;
+import dev.quorate.server.system.DamageAdvice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/** Pages for which the system gives an error in place of bytes: those on a bad sector, and those beyond the end of a shortened file. */
+public final class UnreadablePages {
+    private static final int PAGE_BYTES = 4 << 10;
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    /** Reads from a position of a file, as a channel does. */
+    interface PageSource {
+        int read(ByteBuffer target, long position) throws IOException;
+    }
+
+    private UnreadablePages() {}
+
+    /** Returns the failure itself, unless it is how Java reports such a page of a mapped file. Java names neither the file nor the place. */
+    public static Throwable explain(Path dataDirectory, Throwable failure) {
+        if (Watched.errorIn(failure) instanceof InternalError fault
+                && String.valueOf(fault.getMessage()).contains("unsafe memory access")) {
+            Path file = LmdbFile.in(dataDirectory);
+            Path runs = file.resolveSibling(RunFolder.NAME);
+            return new CorruptStorageException(
+                    "the system cannot deliver a page of a file in " + runs + ", or of " + file.getFileName()
+                            + " beside it: the disk reports an error, or the file was shortened. Next: check the disk and"
+                            + " the kernel's log, and start the node again. If it ends like this again, "
+                            + DamageAdvice.SALVAGE,
+                    fault);
+        }
+        return failure;
+    }
+
+    /** Gives the file at least this length, and zeros in place of each page that cannot be read. Returns the bytes that were replaced. */
+    static long replaceByZeros(Path file, long length) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            return replaceByZeros(channel::read, channel, length);
+        }
+    }
+
+    static long replaceByZeros(PageSource source, FileChannel target, long length) throws IOException {
+        long size = target.size();
+        long replaced = Math.max(0, length - size);
+        ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES);
+        for (long chunk = 0; chunk < size; chunk += CHUNK_BYTES) {
+            long end = Math.min(size, chunk + CHUNK_BYTES);
+            if (canRead(source, buffer, chunk, end)) {
+                continue;
+            }
+            for (long page = chunk; page < end; page += PAGE_BYTES) {
+                long pageEnd = Math.min(end, page + PAGE_BYTES);
+                if (!canRead(source, buffer, page, pageEnd)) {
+                    // A disk replaces a bad sector when it is written.
+                    replaced += target.write(ByteBuffer.allocate((int) (pageEnd - page)), page);
+                }
+            }
+        }
+        if (length > size) {
+            target.write(ByteBuffer.allocate(1), length - 1);
+        }
+        if (replaced > 0) {
+            target.force(true);
+        }
+        return replaced;
+    }
+
+    private static boolean canRead(PageSource source, ByteBuffer buffer, long from, long end) throws IOException {
+        buffer.clear().limit((int) (end - from));
+        try {
+            while (buffer.hasRemaining()) {
+                if (source.read(buffer, from + buffer.position()) < 0) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (ClosedChannelException interrupted) {
+            throw interrupted;
+        } catch (IOException badSector) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,504 @@
+package dev.quorate.server.storage.engine;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.Storage.KeyRange;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.storage.DiskSpace;
+import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.server.storage.memtable.MemoryTable;
+import dev.quorate.server.storage.runs.MergePolicy;
+import dev.quorate.server.storage.runs.Pace;
+import dev.quorate.server.storage.space.Headroom;
+import dev.quorate.server.system.Daemons;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.LmdbException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes frozen memory tables to LMDB, oldest first, on its own thread. The records become a run ({@link RunFlush}).
+ * Below the level of runs they go into one B-tree: sorted, in transactions of a few megabytes, the last of which stores the
+ * checkpoint. Tables arrive only after the log has synced their last batch; LMDB would otherwise hold what a crash takes from the log.
+ *
+ * <p>Between two transactions it pauses as long as the last one took, so that the log gets at least half of the disk's time, because clients wait for its
+ * syncs. It does not pause while another table waits.
+ *
+ * <p>A full disk or map is not an error: nothing of the transaction was applied, and the log still has everything. The flusher goes on in smaller
+ * transactions, each of which can use the pages that those before it gave back, then with the space that was set aside for this, and then waits
+ * for room. Any other error ends the process.
+ *
+ * <p>With nothing to flush it manages space: it sets some aside, and while room is short, it packs pages that deletions have left nearly empty.
+ */
+final class Flusher {
+    private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
+
+    /** One transaction: bytes keep it short, entries bound the pages it can touch. */
+    private static final long TRANSACTION_BYTES = 4 << 20;
+
+    private static final int TRANSACTION_ENTRIES = 8192;
+
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RETRY_MILLIS = 500;
+    private static final long STALL_MILLIS = 10;
+
+    /** Entries of the smallest transaction: its pages fit in those that an earlier one has just released. */
+    private static final int SMALLEST_TRANSACTION = 32;
+
+    private static final long MOST_SET_ASIDE_BYTES = 8L << 20;
+
+    /** Space that is set aside or released in one step: LMDB can list that many pages in one. */
+    private static final long SET_ASIDE_STEP_BYTES = 1L << 20;
+
+    private static final long IDLE_MILLIS = 1000;
+    private static final int FULL_RETRY_ROUNDS = 10;
+
+    /** What the thread is asked to store. */
+    private sealed interface Task {
+        record Flush(List<MemoryTable> tables, long checkpoint) implements Task {}
+
+        record MarkSeveralLoops(CompletableFuture<Void> done) implements Task {}
+
+        record ForgetLostTables() implements Task {}
+
+        record CloseCleanly(long lastLsn, List<TableMutation> changes) implements Task {}
+    }
+
+    /** Events of the flusher, on its own thread. */
+    interface Events {
+        /** LMDB has the checkpoint at that LSN. */
+        void flushed(long lsn);
+
+        /** The flusher has nothing to flush, or waits for room. Repeats at least once a second. */
+        default void waiting() {}
+
+        /** Between two flushes. See {@code Conversion.begin}. */
+        default boolean switchToRuns(int loggedLevel) throws IOException {
+            return false;
+        }
+
+        /** May delay the next attempt after a lack of room. */
+        default void beforeRetry() throws InterruptedException {}
+
+        void failed(Throwable cause);
+    }
+
+    private final LmdbTables tables;
+    private final DiskSpace disk;
+    private final Headroom room;
+    private final long setAsideBytes;
+    private final Events events;
+    private final BlockingQueue<Task> queue = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final Thread thread;
+    private volatile boolean halted;
+    // Of the flusher's thread.
+    private Bytes packFrom = Bytes.owning(new byte[] {0});
+    private LmdbTables.@Nullable Packed lastPacked;
+    private int roundsWithoutSpace;
+    private boolean waiting;
+
+    Flusher(LmdbTables tables, DiskSpace disk, Events events) {
+        this.tables = tables;
+        this.disk = disk;
+        this.room = new Headroom(disk, tables);
+        this.setAsideBytes = Math.min(MOST_SET_ASIDE_BYTES, Math.min(disk.totalBytes() / 64, tables.mapBytes() / 16));
+        this.events = events;
+        this.thread = Daemons.thread("quorate-flush", this::run);
+    }
+
+    /** Call before {@link #start}: the next start of the node needs that space, and the disk may fill before the thread is idle. */
+    void setFirstSpaceAside() throws IOException {
+        if (tables.sizes().setAsideBytes() == 0) {
+            var unused = attempt(() -> tables.setAside(Math.min(setAsideBytes, SET_ASIDE_STEP_BYTES)));
+        }
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** The tables of all loops. At most three checkpoints are ever in the queue, since no more can be frozen. */
+    void flush(List<MemoryTable> frozen, long checkpoint) {
+        queue.add(new Task.Flush(frozen, checkpoint));
+    }
+
+    /** See {@link LmdbTables#markSeveralLoops}. The stage completes on the flusher's thread. */
+    CompletionStage<Void> markSeveralLoops() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (tables.hasSeveralLoops()) {
+            done.complete(null);
+        } else {
+            queue.add(new Task.MarkSeveralLoops(done));
+        }
+        return done;
+    }
+
+    /** See {@link LmdbTables#forgetLostTables}. */
+    void forgetLostTables() {
+        queue.add(new Task.ForgetLostTables());
+    }
+
+    /** After every table: stores the changes, and that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
+    CompletionStage<Void> closeCleanly(long lastLsn, List<TableMutation> changes) {
+        queue.add(new Task.CloseCleanly(lastLsn, changes));
+        return closed;
+    }
+
+    Headroom room() {
+        return room;
+    }
+
+    /** Ends after the transaction under way. */
+    void halt() throws InterruptedException {
+        halted = true;
+        thread.interrupt();
+        thread.join();
+    }
+
+    private void run() {
+        try {
+            long waitMillis = IDLE_MILLIS;
+            while (!halted) {
+                Task task = queue.poll(waitMillis, TimeUnit.MILLISECONDS);
+                waitMillis = IDLE_MILLIS;
+                if (task instanceof Task.Flush flush) {
+                    flushNow(flush.tables(), flush.checkpoint());
+                } else if (task instanceof Task.MarkSeveralLoops mark) {
+                    untilThereIsRoom(tables::markSeveralLoops);
+                    mark.done().complete(null);
+                } else if (task instanceof Task.ForgetLostTables) {
+                    untilThereIsRoom(tables::forgetLostTables);
+                } else if (task instanceof Task.CloseCleanly last) {
+                    untilThereIsRoom(() -> tables.commitClosedCleanly(last.changes(), last.lastLsn()));
+                    closed.complete(null);
+                    return;
+                } else {
+                    events.waiting();
+                    events.switchToRuns(0);
+                    waitMillis = lookAfterSpace();
+                }
+            }
+        } catch (InterruptedException | ClosedByInterruptException stopped) {
+            closed.completeExceptionally(stopped);
+        } catch (IOException | RuntimeException | Error cause) {
+            closed.completeExceptionally(cause);
+            events.failed(cause);
+        }
+    }
+
+    private void flushNow(List<MemoryTable> frozen, long checkpoint) throws IOException, InterruptedException {
+        if (writesRuns(frozen)) {
+            awaitRoomInRoot();
+            flushToRun(frozen, checkpoint, new PauseUnlessAwaited());
+            events.flushed(checkpoint);
+            return;
+        }
+        FlushPlan plan = FlushPlan.of(frozen);
+        while (!halted) {
+            List<TableMutation> changes = plan.next();
+            boolean last = !plan.hasNext();
+            long startNanos = System.nanoTime();
+            write(changes, last ? checkpoint : null);
+            if (last) {
+                events.flushed(checkpoint);
+                return;
+            }
+            if (queue.isEmpty()) {
+                TimeUnit.NANOSECONDS.sleep(Math.min(System.nanoTime() - startNanos, LONGEST_PAUSE_NANOS));
+            }
+        }
+    }
+
+    /** Below the level of runs, the former release must be able to read what is written (rules.md U1). */
+    private boolean writesRuns(List<MemoryTable> frozen) throws IOException {
+        return tables.usesRuns() || events.switchToRuns(RunFlush.levelIn(frozen));
+    }
+
+    private void flushToRun(List<MemoryTable> frozen, long checkpoint, Pace pace)
+            throws IOException, InterruptedException {
+        untilThereIsRoom(() -> new RunFlush(frozen, checkpoint).writeTo(tables, pace));
+        waiting = false;
+        if (isAllSetAside()) {
+            room.refused(null);
+        }
+    }
+
+    /** Meanwhile the memory tables fill up, and then the node refuses writes as overloaded. */
+    private void awaitRoomInRoot() throws InterruptedException {
+        if (isRootFull()) {
+            tables.runs().counts().flushStalls.increment();
+        }
+        while (isRootFull()) {
+            events.waiting();
+            TimeUnit.MILLISECONDS.sleep(STALL_MILLIS);
+        }
+    }
+
+    private boolean isRootFull() {
+        return tables.runs().root().runs().size() >= MergePolicy.MOST_RUNS;
+    }
+
+    private final class PauseUnlessAwaited implements Pace {
+        private long sinceNanos = System.nanoTime();
+
+        @Override
+        public void step() {
+            if (queue.isEmpty()) {
+                LockSupport.parkNanos(Math.min(System.nanoTime() - sinceNanos, LONGEST_PAUSE_NANOS));
+            }
+            sinceNanos = System.nanoTime();
+        }
+    }
+
+    /**
+     * Writes a table before the thread runs, and does not wait for room.
+     *
+     * @throws IOException if there is none
+     */
+    void flushBeforeStart(MemoryTable table) throws IOException {
+        try {
+            if (writesRuns(List.of(table))) {
+                flushToRun(List.of(table), table.lastLsn(), Pace.FULL_SPEED);
+                return;
+            }
+            FlushPlan plan = FlushPlan.of(List.of(table));
+            do {
+                List<TableMutation> changes = plan.next();
+                write(changes, plan.hasNext() ? null : table.lastLsn());
+            } while (plan.hasNext());
+        } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    /** As {@link #flushBeforeStart}. */
+    void recordStart(long startId) throws IOException {
+        try {
+            untilThereIsRoom(() -> tables.recordStart(startId));
+        } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    private static IOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted while LMDB was written");
+    }
+
+    private interface Transaction {
+        void run() throws IOException;
+    }
+
+    /** In as many transactions as there is room for. Additions stay with the checkpoint, as in {@link FlushPlan}. */
+    private void write(List<TableMutation> changes, @Nullable Long checkpoint)
+            throws IOException, InterruptedException {
+        int divisible = (int)
+                changes.stream().filter(change -> !change.table().combining()).count();
+        int most = Math.max(1, changes.size());
+        int from = 0;
+        boolean done = false;
+        while (!done) {
+            int to = from + most >= divisible ? changes.size() : from + most;
+            List<TableMutation> part = changes.subList(from, to);
+            boolean last = to == changes.size();
+            @Nullable Exception full = tryOnce(() -> tables.commit(part, last ? checkpoint : null));
+            if (full == null) {
+                from = to;
+                done = last;
+            } else if (most > SMALLEST_TRANSACTION) {
+                most = Math.max(SMALLEST_TRANSACTION, most / 8);
+            } else {
+                makeRoom(full);
+            }
+        }
+        waiting = false;
+        if (most >= changes.size() && isAllSetAside()) {
+            room.refused(null);
+        }
+    }
+
+    private void untilThereIsRoom(Transaction transaction) throws IOException, InterruptedException {
+        @Nullable Exception full = tryOnce(transaction);
+        while (full != null) {
+            makeRoom(full);
+            full = tryOnce(transaction);
+        }
+    }
+
+    /** Null when it was done, else why there is no room for it; then puts are refused until there is. */
+    private @Nullable Exception tryOnce(Transaction transaction) throws IOException {
+        @Nullable Exception full = attempt(transaction);
+        if (full != null) {
+            room.refused(full);
+        }
+        return full;
+    }
+
+    private @Nullable Exception attempt(Transaction transaction) throws IOException {
+        try {
+            transaction.run();
+            return null;
+        } catch (LmdbException | IOException failure) {
+            @Nullable Exception full = tables.lackOfRoom(failure);
+            if (full == null) {
+                throw failure;
+            }
+            return full;
+        }
+    }
+
+    /** Uses the spare file, what was set aside, and then what packing frees; when that is gone, waits, or fails before the start. */
+    private void makeRoom(Exception full) throws IOException, InterruptedException {
+        if (room.releaseSpare(full)) {
+            return;
+        }
+        boolean first = isAllSetAside();
+        if (tables.sizes().setAsideBytes() > 0 && tryOnce(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null) {
+            if (first) {
+                LOG.warn("{} is full: LMDB now uses the space that was set aside for this case", disk.directory());
+            }
+            return;
+        }
+        if (pack()) {
+            return;
+        }
+        if (Thread.currentThread() != thread) {
+            throw new IOException(
+                    "LMDB has no room (" + full.getMessage() + "). Next: free space on " + disk.directory()
+                            + ", or enlarge storage.map",
+                    full);
+        }
+        if (halted) {
+            // The caller must not count the transaction as done.
+            throw new InterruptedException("halted");
+        }
+        if (!waiting) {
+            LOG.warn(
+                    "cannot write to LMDB, because the disk or storage.map is full; the node tries again every {} ms: {}",
+                    RETRY_MILLIS,
+                    full.getMessage());
+        }
+        waiting = true;
+        events.waiting();
+        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        events.beforeRetry();
+    }
+
+    private boolean isAllSetAside() {
+        return tables.sizes().setAsideBytes() >= setAsideBytes;
+    }
+
+    /** Returns after how many milliseconds to call it again. */
+    private long lookAfterSpace() throws IOException {
+        long startNanos = System.nanoTime();
+        if (isAllSetAside()) {
+            room.refused(null);
+        } else if (roundsWithoutSpace++ % FULL_RETRY_ROUNDS == 0) {
+            // An attempt writes until the disk is full, so not every time.
+            long missing = setAsideBytes - tables.sizes().setAsideBytes();
+            @Nullable Exception full = attempt(() -> tables.setAside(Math.min(missing, SET_ASIDE_STEP_BYTES)));
+            if (full == null) {
+                roundsWithoutSpace = 0;
+                return pauseMillis(startNanos);
+            }
+            room.refused(full);
+        }
+        return room.shortage() != null && pack() ? pauseMillis(startNanos) : IDLE_MILLIS;
+    }
+
+    /** Whether that made room. Then it goes on there; else the next attempt is elsewhere and later: deletions may be anywhere, or nowhere. */
+    private boolean pack() throws IOException {
+        if (tables.usesRuns()) {
+            return false;
+        }
+        lastPacked = null;
+        if (attempt(() -> lastPacked = tables.pack(packFrom)) != null
+                && tables.sizes().setAsideBytes() > 0) {
+            // It frees more than it takes.
+            roundsWithoutSpace = 1;
+            return attempt(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null;
+        }
+        LmdbTables.Packed packed = lastPacked;
+        if (packed == null || !packed.freed()) {
+            byte[] anywhere = new byte[Long.BYTES];
+            ThreadLocalRandom.current().nextBytes(anywhere);
+            packFrom = Bytes.owning(anywhere);
+            return false;
+        }
+        Bytes end = packed.end();
+        packFrom = end == null ? Bytes.owning(new byte[] {0}) : end;
+        return true;
+    }
+
+    /** As long as the work took, so that the log has half of the disk. */
+    private static long pauseMillis(long sinceNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(Math.min(System.nanoTime() - sinceNanos, LONGEST_PAUSE_NANOS));
+    }
+
+    /**
+     * Cuts the memory tables of a checkpoint into transactions, in the order of tables and keys. Nothing at all is one empty transaction. What combining tables add is in
+     * the last one, with the checkpoint: a crash before it adds nothing and replays everything, one after it neither repeats nor omits an
+     * addition.
+     */
+    static final class FlushPlan {
+        private final List<MemoryTable> frozen;
+        private final Iterator<Iterator<TableMutation>> tables;
+        private final long transactionBytes;
+        private final int transactionEntries;
+        private Iterator<TableMutation> changes = Collections.emptyIterator();
+
+        FlushPlan(List<MemoryTable> frozen, long transactionBytes, int transactionEntries) {
+            this.frozen = frozen;
+            this.tables = Stream.of(Table.values())
+                    .filter(each -> !each.combining())
+                    .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
+                    .iterator();
+            this.transactionBytes = transactionBytes;
+            this.transactionEntries = transactionEntries;
+        }
+
+        static FlushPlan of(List<MemoryTable> frozen) {
+            return new FlushPlan(frozen, TRANSACTION_BYTES, TRANSACTION_ENTRIES);
+        }
+
+        boolean hasNext() {
+            while (!changes.hasNext() && tables.hasNext()) {
+                changes = tables.next();
+            }
+            return changes.hasNext();
+        }
+
+        List<TableMutation> next() {
+            List<TableMutation> transaction = new ArrayList<>();
+            long bytes = 0;
+            while (bytes < transactionBytes && transaction.size() < transactionEntries && hasNext()) {
+                TableMutation change = changes.next();
+                transaction.add(change);
+                bytes += MemoryTable.payloadBytes(change);
+            }
+            if (!hasNext()) {
+                Stream.of(Table.values())
+                        .filter(Table::combining)
+                        .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
+                        .forEach(additions -> additions.forEachRemaining(transaction::add));
+            }
+            return transaction;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.quorate.server.storage.engine;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.KeyRange;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.server.storage.memtable.MemoryTable;
+import dev.quorate.server.storage.runs.MergingCursor;
+import dev.quorate.server.storage.runs.Pace;
+import dev.quorate.server.storage.runs.RunCursor;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The memory tables of all loops for one checkpoint, as one run and one transaction (rules.md R2). */
+record RunFlush(List<MemoryTable> frozen, long checkpoint) {
+    /** The storage format that these tables raise the node to; 0 if they do not. */
+    static int levelIn(List<MemoryTable> frozen) {
+        int level = 0;
+        for (MemoryTable table : frozen) {
+            TableMutation change = table.get(Table.META, Storage.FORMAT_ENTRY);
+            Bytes format = change == null ? null : change.value();
+            level = Math.max(level, format == null ? 0 : format.at(0));
+        }
+        return level;
+    }
+
+    /** After a lack of room nothing has changed, and it may be called again. */
+    void writeTo(LmdbTables tables, Pace pace) throws IOException {
+        tables.runs()
+                .flush(
+                        records(),
+                        checkpoint,
+                        pace,
+                        (removed, added) -> tables.commitRuns(removed, added, otherChanges(), checkpoint));
+    }
+
+    /** Loops write different keys, so their order does not matter. */
+    RunCursor records() {
+        return new MergingCursor(frozen.stream().map(table -> table.records()).toList());
+    }
+
+    List<TableMutation> otherChanges() {
+        List<TableMutation> changes = new ArrayList<>();
+        for (Table other : Table.values()) {
+            if (other != Table.DATA) {
+                frozen.forEach(table -> table.range(other, KeyRange.ALL).forEachRemaining(changes::add));
+            }
+        }
+        return changes;
+    }
+}

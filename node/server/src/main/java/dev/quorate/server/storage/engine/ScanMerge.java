@@ -1,0 +1,138 @@
+package dev.quorate.server.storage.engine;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.Storage.Entry;
+import dev.quorate.core.storage.Storage.KeyRange;
+import dev.quorate.core.storage.Storage.Page;
+import dev.quorate.core.storage.Storage.ScanBudget;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.core.version.RecordCodec;
+import dev.quorate.server.storage.lmdb.LmdbReader;
+import dev.quorate.server.storage.memtable.MemoryTable;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One page of a scan from what LMDB has and what the memory tables know better. */
+final class ScanMerge {
+    /** Skipping is cheap, and has a budget of its own: a slot of a small bucket should take one page, however full the memory tables are. */
+    private static final int MOST_SKIPPED_BYTES = 512 << 10;
+
+    /** An iterator whose next element can be looked at. */
+    private static final class Peeking<T> {
+        private final Iterator<T> source;
+        private @Nullable T head;
+
+        Peeking(Iterator<T> source) {
+            this.source = source;
+            advance();
+        }
+
+        @Nullable
+        T head() {
+            return head;
+        }
+
+        void advance() {
+            head = source.hasNext() ? source.next() : null;
+        }
+    }
+
+    private final Table table;
+    private final List<Peeking<TableMutation>> newestFirst;
+    private final Peeking<Entry> onDisk;
+
+    private ScanMerge(Table table, List<Peeking<TableMutation>> newestFirst, Peeking<Entry> onDisk) {
+        this.table = table;
+        this.newestFirst = newestFirst;
+        this.onDisk = onDisk;
+    }
+
+    /** The range is not empty. With {@code bucketIds}, the records of other buckets in the memory tables are skipped. */
+    static Page page(
+            List<MemoryTable> newestFirst,
+            Table table,
+            @Nullable Set<Integer> bucketIds,
+            KeyRange range,
+            ScanBudget budget,
+            LmdbReader.Found found) {
+        List<Peeking<TableMutation>> inMemory = newestFirst.stream()
+                // What LMDB has from a table already must not be added to it again.
+                .filter(each -> !table.combining() || each.lastLsn() > found.checkpoint())
+                .map(each -> new Peeking<>(each.range(table, range)))
+                .toList();
+        return new ScanMerge(table, inMemory, new Peeking<>(found.entries().iterator()))
+                .page(bucketIds, budget, found.coveredTo());
+    }
+
+    private Page page(@Nullable Set<Integer> bucketIds, ScanBudget budget, @Nullable Bytes coveredTo) {
+        List<Entry> entries = new ArrayList<>();
+        int looked = 0;
+        long bytes = 0;
+        long skippedBytes = 0;
+        @Nullable Bytes last = null;
+        while (true) {
+            @Nullable Bytes key = smallestKey();
+            if (key == null || coveredTo != null && key.compareTo(coveredTo) > 0) {
+                // Beyond that key LMDB may have entries that were not read.
+                return new Page(entries, coveredTo);
+            }
+            if (looked >= budget.maxEntries() || bytes >= budget.maxBytes() || skippedBytes >= MOST_SKIPPED_BYTES) {
+                return new Page(entries, last);
+            }
+            @Nullable Entry read = onDisk.head();
+            boolean onlyInMemory = read == null || !read.key().equals(key);
+            @Nullable Bytes value = take(key);
+            last = key;
+            if (bucketIds != null && onlyInMemory && (value == null || !RecordCodec.mayBeIn(bucketIds, value))) {
+                skippedBytes += key.length() + (value == null ? 0 : value.length());
+                continue;
+            }
+            if (value != null) {
+                entries.add(new Entry(key, value));
+                bytes += value.length();
+            }
+            bytes += key.length();
+            looked++;
+        }
+    }
+
+    private @Nullable Bytes smallestKey() {
+        @Nullable Entry entry = onDisk.head();
+        @Nullable Bytes smallest = entry == null ? null : entry.key();
+        for (Peeking<TableMutation> each : newestFirst) {
+            @Nullable TableMutation change = each.head();
+            if (change != null && (smallest == null || change.key().compareTo(smallest) < 0)) {
+                smallest = change.key();
+            }
+        }
+        return smallest;
+    }
+
+    /** The newest value of the key, or its sum in a combining table; null if deleted. Moves every source beyond it. */
+    private @Nullable Bytes take(Bytes key) {
+        @Nullable Entry entry = onDisk.head();
+        @Nullable Bytes value = null;
+        if (entry != null && entry.key().equals(key)) {
+            value = entry.value();
+            onDisk.advance();
+        }
+        for (int age = newestFirst.size() - 1; age >= 0; age--) {
+            @Nullable TableMutation change = newestFirst.get(age).head();
+            if (change != null && change.key().equals(key)) {
+                Bytes newer = change.value();
+                if (!table.combining()) {
+                    value = newer;
+                } else if (newer != null) {
+                    value = LeafDelta.combine(value, newer);
+                }
+                newestFirst.get(age).advance();
+            }
+        }
+        return value;
+    }
+}

@@ -1,0 +1,191 @@
+package dev.quorate.server.storage.lmdb;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.Storage.Entry;
+import dev.quorate.core.storage.Storage.KeyRange;
+import dev.quorate.core.storage.Storage.Page;
+import dev.quorate.core.storage.Storage.ScanBudget;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.storage.runs.BucketScan;
+import dev.quorate.server.storage.runs.RunReader;
+import dev.quorate.server.storage.runs.RunStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.Txn;
+
+/**
+ * Reads LMDB with one transaction that is renewed for each read and reset after it, which is cheaper than a new one and pins no old pages.
+ * Used by one thread at a time. All bytes are copied before the transaction is reset.
+ */
+public final class LmdbReader {
+    private final LmdbTables tables;
+    private final NativeCalls.Gate gate;
+    private final RunReader runs;
+    private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
+
+    private @Nullable MainEnvironment environment;
+    private @Nullable Txn<ByteBuffer> reused;
+
+    LmdbReader(LmdbTables tables, NativeCalls.Gate gate) {
+        this.tables = tables;
+        this.gate = gate;
+        this.runs = tables.runs().newReader();
+    }
+
+    /**
+     * Entries in key order. {@code coveredTo}: they are complete from the start of the range to this key; null: to its end. The
+     * checkpoint says which batches they include; it is read only for combining tables.
+     */
+    public record Found(List<Entry> entries, @Nullable Bytes coveredTo, long checkpoint) {
+        public long bytes() {
+            long bytes = 0;
+            for (Entry entry : entries) {
+                bytes += entry.key().length() + entry.value().length();
+            }
+            return bytes;
+        }
+    }
+
+    public @Nullable Bytes get(Table table, Bytes wanted) {
+        if (wanted.isEmpty() || wanted.length() > WriteBatch.MAX_KEY_LENGTH) {
+            return null;
+        }
+        enter();
+        try {
+            if (isInRuns(table)) {
+                return runs.get(wanted);
+            }
+            MainEnvironment main = tables.environment();
+            Txn<ByteBuffer> txn = renewedIn(main);
+            try {
+                ByteBuffer value = main.database(table).get(txn, keyBuffer(wanted));
+                return value == null ? null : Bytes.copyOf(value);
+            } finally {
+                txn.reset();
+            }
+        } finally {
+            exit();
+        }
+    }
+
+    public Found scan(Table table, KeyRange range, ScanBudget budget) {
+        enter();
+        try {
+            if (isInRuns(table)) {
+                Page page = runs.scan(range, budget);
+                return new Found(page.entries(), page.resumeAfter(), 0);
+            }
+            MainEnvironment main = tables.environment();
+            Txn<ByteBuffer> txn = renewedIn(main);
+            try (Cursor<ByteBuffer> cursor = main.database(table).openCursor(txn)) {
+                long checkpoint = table.combining() ? Fact.CHECKPOINT.get(main, txn) : 0;
+                return scan(cursor, range, budget, checkpoint);
+            } finally {
+                txn.reset();
+            }
+        } finally {
+            exit();
+        }
+    }
+
+    /** @param bucketIds null for a scan that skips nothing; otherwise the table is that of records */
+    public Found scan(Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+        if (bucketIds != null && isInRuns(table)) {
+            enter();
+            try {
+                Page page = BucketScan.page(runs, bucketIds, range, budget);
+                if (page != null) {
+                    return new Found(page.entries(), page.resumeAfter(), 0);
+                }
+            } finally {
+                exit();
+            }
+        }
+        return scan(table, range, budget);
+    }
+
+    private Found scan(Cursor<ByteBuffer> cursor, KeyRange range, ScanBudget budget, long checkpoint) {
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        // LMDB has no empty keys, and refuses to look for one.
+        boolean found =
+                range.from().isEmpty() ? cursor.first() : cursor.get(keyBuffer(range.from()), GetOp.MDB_SET_RANGE);
+        Bytes end = range.endExclusive();
+        while (found) {
+            Bytes at = Bytes.copyOf(cursor.key());
+            if (at.compareTo(range.from()) < 0) {
+                // The start of the range is longer than any key, so LMDB was asked for its beginning only.
+                found = cursor.next();
+                continue;
+            }
+            if (end != null && at.compareTo(end) >= 0) {
+                break;
+            }
+            if (entries.size() >= budget.maxEntries() || bytes >= budget.maxBytes()) {
+                return new Found(entries, entries.get(entries.size() - 1).key(), checkpoint);
+            }
+            Entry entry = new Entry(at, Bytes.copyOf(cursor.val()));
+            entries.add(entry);
+            bytes += entry.key().length() + entry.value().length();
+            found = cursor.next();
+        }
+        return new Found(entries, null, checkpoint);
+    }
+
+    /** An environment that a {@link TablesCopy} has replaced closes its transactions itself. */
+    private Txn<ByteBuffer> renewedIn(MainEnvironment main) {
+        if (reused == null || environment != main) {
+            reused = main.newReusedTransaction();
+            environment = main;
+        }
+        reused.renew();
+        return reused;
+    }
+
+    /** See {@link RunReader#isKnownAbsent}. */
+    public boolean isKnownAbsent(Table table, Bytes wanted) {
+        enter();
+        try {
+            return isInRuns(table) && runs.isKnownAbsent(wanted);
+        } finally {
+            exit();
+        }
+    }
+
+    public void expectMemory() {
+        runs.expectMemory();
+    }
+
+    private boolean isInRuns(Table table) {
+        return table == Table.DATA && tables.usesRuns();
+    }
+
+    /** Reads of the main environment count for {@link RunStore#awaitReaders} too, since its B-tree of records may become a run meanwhile. */
+    private void enter() {
+        gate.enter();
+        runs.enter();
+    }
+
+    private void exit() {
+        runs.exit();
+        gate.exit();
+    }
+
+    private ByteBuffer keyBuffer(Bytes bytes) {
+        key.clear().put(bytes.unsafeArray(), 0, Math.min(bytes.length(), WriteBatch.MAX_KEY_LENGTH));
+        return key.flip();
+    }
+
+    /** For {@link LmdbTables#close}, after the last read. */
+    public void closeTransaction() {
+        if (reused != null && environment == tables.environment()) {
+            reused.close();
+        }
+    }
+}

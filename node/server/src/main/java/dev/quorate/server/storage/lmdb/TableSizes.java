@@ -1,0 +1,127 @@
+package dev.quorate.server.storage.lmdb;
+
+import dev.quorate.core.storage.Table;
+import dev.quorate.server.system.DiskBlocks;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.lmdbjava.Stat;
+import org.lmdbjava.Txn;
+
+/** How the pages of {@code data.mdb} are used, as of the last commit and the last step of the conversion. Any thread may read the figures. */
+public final class TableSizes {
+    /** Pages 0 and 1. */
+    private static final int META_PAGES = 2;
+
+    private final int pageBytes;
+
+    // Up to the last page that was ever used, and of that what the trees hold.
+    private volatile long extentBytes;
+    private volatile long treeBytes;
+    private volatile long setAsideBytes;
+
+    private volatile long oldTreeBytes;
+    private volatile long convertedBytes;
+    private volatile long holeBytes;
+
+    TableSizes(MainEnvironment main) {
+        this.pageBytes = main.env.stat().pageSize;
+        measureAnew(main);
+    }
+
+    /** For a file that was just opened or installed, of which nothing counts as converted. */
+    void measureAnew(MainEnvironment main) {
+        measureExtent(main);
+        try (Txn<ByteBuffer> txn = main.env.txnRead()) {
+            treeBytes = treeBytes(main, txn);
+            setAsideBytes = setAsideBytes(main, txn);
+            oldTreeBytes = oldTreeBytes(main, txn);
+        }
+        convertedBytes = 0;
+        holeBytes = 0;
+    }
+
+    /** The figures change only if the commit succeeds. */
+    void commitAndMeasure(MainEnvironment main, Txn<ByteBuffer> txn) {
+        long used = treeBytes(main, txn);
+        long setAside = setAsideBytes(main, txn);
+        long records = oldTreeBytes(main, txn);
+        main.sums.commit(main, txn);
+        oldTreeBytes = records;
+        treeBytes = used;
+        setAsideBytes = setAside;
+        measureExtent(main);
+    }
+
+    /** That much of the old tree no longer counts as data. */
+    public void accountForConversion(Path file, long bytes) throws IOException {
+        convertedBytes = bytes;
+        holeBytes = Math.max(0, extentBytes - DiskBlocks.allocatedBytes(file));
+    }
+
+    public int pageBytes() {
+        return pageBytes;
+    }
+
+    public long extentBytes() {
+        return extentBytes;
+    }
+
+    /** The pages of the B-tree of records, converted or not. */
+    public long oldTreeBytes() {
+        return oldTreeBytes;
+    }
+
+    public long otherTablesBytes() {
+        return Math.max(0, treeBytes - oldTreeBytes);
+    }
+
+    /** What the conversion has punched out of the file. */
+    public long holeBytes() {
+        return holeBytes;
+    }
+
+    /** Bytes of the file that were used and are free: they take data without any free disk. */
+    public long reusableBytes() {
+        return Math.max(0, extentBytes - treeBytes);
+    }
+
+    /** Bytes of the file that hold data. */
+    public long liveMainBytes() {
+        return Math.max(0, treeBytes - convertedBytes - setAsideBytes);
+    }
+
+    /** What the file takes on the disk. */
+    public long mainFileBytes() {
+        return Math.max(0, extentBytes - holeBytes());
+    }
+
+    public long setAsideBytes() {
+        return setAsideBytes;
+    }
+
+    long setAsideBytes(MainEnvironment main, Txn<ByteBuffer> txn) {
+        return main.facts.stat(txn).overflowPages * pageBytes;
+    }
+
+    private long oldTreeBytes(MainEnvironment main, Txn<ByteBuffer> txn) {
+        return pages(main.database(Table.DATA).stat(txn)) * pageBytes;
+    }
+
+    private void measureExtent(MainEnvironment main) {
+        extentBytes = (main.env.info().lastPageNumber + 1) * pageBytes;
+    }
+
+    /** Not the list of free pages, which takes a five-hundredth of what it lists. */
+    private long treeBytes(MainEnvironment main, Txn<ByteBuffer> txn) {
+        long pages = META_PAGES + pages(main.env.stat()) + pages(main.facts.stat(txn));
+        for (Table table : Table.values()) {
+            pages += pages(main.database(table).stat(txn));
+        }
+        return pages * pageBytes;
+    }
+
+    private static long pages(Stat tree) {
+        return tree.branchPages + tree.leafPages + tree.overflowPages;
+    }
+}

@@ -1,0 +1,41 @@
+package dev.quorate.server.storage.runs;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Immutable entries in the order of their hashes. Any thread may read them, under the protection of its {@link RunReader}. */
+public interface Run {
+    /** The answer of {@link #get} for a deletion marker. Only its identity counts. */
+    Bytes DELETED = Bytes.utf8("deleted");
+
+    RunInfo info();
+
+    /** False only if the run has no entry for the hash. */
+    boolean mayHold(long high, long low);
+
+    /** Whether a filter that was in use before excludes the hash. Unlike {@link #mayHold}, it loads no filter from the disk. */
+    default boolean isKnownToLack(long high, long low) {
+        return false;
+    }
+
+    /** The record, {@link #DELETED}, or null without an entry. */
+    @Nullable
+    Bytes get(RunReader reader, long high, long low);
+
+    /** Both ends are inclusive. */
+    RunCursor cursor(RunReader reader, KeyHash first, KeyHash last);
+
+    /** Call after the last read. */
+    void close();
+
+    /** Runs after {@link #close} if the manifest no longer lists the run. */
+    default void retired() throws IOException {}
+
+    /** The unverified {@link BucketIndex} of the span with this hash; null if the run has none. */
+    default @Nullable ByteBuffer bucketIndex(KeyHash hash) {
+        return null;
+    }
+}

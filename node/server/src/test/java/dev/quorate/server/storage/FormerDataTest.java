@@ -1,0 +1,70 @@
+package dev.quorate.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FormerDataTest {
+    private static final NodeId NODE = new NodeId(4);
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void fill() throws IOException {
+        Files.writeString(Files.createDirectories(directory.resolve("lmdb")).resolve("data.mdb"), "records");
+        Files.writeString(directory.resolve("joined"), "settings");
+        Files.createDirectories(directory.resolve("lost+found"));
+    }
+
+    @Test
+    void onlyTheDataOfANodeThatLeftIsEverDeleted() throws IOException {
+        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+        fill();
+        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+        fill();
+        FormerData.moveAside(directory, NODE, NodeStatus.LEFT);
+        assertThat(directory.resolve("left-n4/joined")).exists();
+
+        FormerData.deleteThatOfLeavers(directory);
+
+        assertThat(directory.toFile().list())
+                .containsExactlyInAnyOrder("LOCK", "lost+found", "removed-n4", "removed-n4.2");
+        assertThat(directory.resolve("removed-n4/lmdb/data.mdb")).hasContent("records");
+    }
+
+    @Test
+    void theDataOfANodeThatLeftGoesAtOnceIfItsSuccessorNeedsTheRoom() throws IOException {
+        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+        fill();
+        FormerData.moveAside(directory, NODE, NodeStatus.LEFT);
+        long bytes = "records".length() + "settings".length();
+
+        FormerData.makeRoom(directory, 1 << 20);
+        assertThat(directory.resolve("left-n4")).exists();
+
+        FormerData.makeRoom(directory, bytes - 1);
+        assertThat(directory.resolve("left-n4")).doesNotExist();
+        assertThat(directory.resolve("removed-n4/lmdb/data.mdb")).hasContent("records");
+    }
+
+    @Test
+    void aStartCompletesAMoveThatACrashInterrupted() throws IOException {
+        Files.writeString(directory.resolve("moving-aside"), "removed-n4");
+        Files.move(
+                directory.resolve("lmdb"),
+                Files.createDirectory(directory.resolve("removed-n4")).resolve("lmdb"));
+
+        FormerData.complete(directory);
+
+        assertThat(directory.resolve("removed-n4").toFile().list()).containsExactlyInAnyOrder("lmdb", "joined");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("LOCK", "lost+found", "removed-n4");
+    }
+}

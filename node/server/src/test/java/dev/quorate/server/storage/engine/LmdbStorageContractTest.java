@@ -1,0 +1,98 @@
+package dev.quorate.server.storage.engine;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.storage.StorageContractTest;
+import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.storage.StorageConfig.ReadMode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.Nested;
+
+/** The port's contract over real files, with limits so small that every law flushes and changes segments. */
+class LmdbStorageContractTest {
+    private static final int SEEDS = 15;
+
+    @Nested
+    class ReadOnTheLoop extends StorageContractTest {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.LOOP));
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS;
+        }
+    }
+
+    @Nested
+    class ReadInThePool extends StorageContractTest {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.POOL));
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS;
+        }
+    }
+
+    @Nested
+    class OnTheLastOfFourLoops extends StorageContractTest {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.POOL), 4);
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS / 3;
+        }
+    }
+
+    abstract static class InRuns extends StorageContractTest {
+        @Override
+        protected Bytes fitted(Bytes key) {
+            return Bytes.owning(Arrays.copyOf(key.unsafeArray(), KeyHash.LENGTH));
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS / 2;
+        }
+    }
+
+    @Nested
+    class InRunsOnTheLoop extends InRuns {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.LOOP)).withRuns();
+        }
+    }
+
+    @Nested
+    class InRunsInThePoolOfFourLoops extends InRuns {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.POOL), 4).withRuns();
+        }
+    }
+
+    static StorageConfig small(Path directory, ReadMode reads) {
+        return new StorageConfig(
+                directory,
+                2 << 20,
+                512 << 10,
+                2048,
+                Duration.ofMillis(50),
+                64 << 20,
+                0,
+                0,
+                reads,
+                2,
+                Duration.ofSeconds(20));
+    }
+}

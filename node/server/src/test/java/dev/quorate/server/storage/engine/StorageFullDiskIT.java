@@ -1,0 +1,204 @@
+package dev.quorate.server.storage.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.Durable;
+import dev.quorate.core.storage.Storage.Pressure;
+import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.storage.Ballast;
+import dev.quorate.server.storage.SilentMetrics;
+import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.storage.StorageConfig.ReadMode;
+import dev.quorate.server.storage.StorageStats;
+import dev.quorate.server.storage.TestLoop;
+import dev.quorate.server.storage.space.SpaceAccess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A small file system fills up: nothing is lost, nothing dies, and it goes on once there is room. Needs root, to mount it. */
+class StorageFullDiskIT {
+    private static final long MIB = 1 << 20;
+    private static final int TOMBSTONE_BYTES = 60;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @TempDir
+    Path temporary;
+
+    private final TestLoop loop = new TestLoop();
+    private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
+
+    @AfterEach
+    void stopLoop() {
+        loop.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fullDiskRefusesWritesUntilThereIsRoom(boolean inRuns) throws IOException, InterruptedException {
+        try (Ballast disk = Ballast.onNewDisk(temporary.resolve("small-disk"), 48)) {
+            disk.leave(18 * MIB);
+            fillUpAndMakeRoom(disk, inRuns);
+        }
+    }
+
+    /** Another program takes the last byte and keeps it, so only the spare file can pay for the flush and the merge. */
+    @Test
+    void deletionsMakeRoomOnADiskWithoutAnyFreeSpace() throws IOException, InterruptedException {
+        try (Ballast disk = Ballast.onNewDisk(temporary.resolve("small-disk"), 48)) {
+            StorageConfig config = config(disk.mount(), 0, MIB);
+            LmdbStorage filled = open(config, true);
+            write(filled, WriteKind.CLIENT_PUT, 1000, 4000);
+            filled.compact();
+            await().atMost(PATIENCE).until(() -> stats(filled).compaction() == null);
+            assertThat(SpaceAccess.spareBytes(filled.shared().room)).isPositive();
+            filled.halt();
+            disk.leave(0);
+
+            LmdbStorage storage = open(config);
+            assertThat(refusal(storage, WriteKind.CLIENT_PUT)).isEqualTo(Pressure.STORAGE_FULL);
+            write(storage, WriteKind.CLIENT_DELETE, 900, TOMBSTONE_BYTES);
+            await().atMost(PATIENCE)
+                    .until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null
+                            && stats(storage).dataFileBytes() < MIB
+                            && SpaceAccess.spareBytes(storage.shared().room) > 0);
+            storage.halt();
+
+            LmdbStorage again = open(config);
+            for (int key = 0; key < 1000; key++) {
+                assertThat(get(again, "key" + key))
+                        .isEqualTo(Bytes.owning(new byte[key < 900 ? TOMBSTONE_BYTES : 4000]));
+            }
+            again.close();
+            assertThat(fatal).isNotDone();
+        }
+    }
+
+    @Test
+    void theMapLimitsTheSumOfTheRuns() throws IOException, InterruptedException {
+        LmdbStorage storage = open(config(temporary, 4 * MIB, 0), true);
+        write(storage, WriteKind.REPLICA_MERGE, 500, 9000);
+        await().atMost(PATIENCE).until(() -> refusal(storage, WriteKind.REPLICA_PUT) == Pressure.STORAGE_FULL);
+        assertThat(stats(storage).shortage()).contains("of the 4 MiB of storage.map are in use");
+        write(storage, WriteKind.CLIENT_DELETE, 300, TOMBSTONE_BYTES);
+        await().atMost(PATIENCE).until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null);
+        storage.close();
+        assertThat(fatal).isNotDone();
+    }
+
+    private static StorageConfig config(Path disk, long mapBytes, long reserveBytes) {
+        return new StorageConfig(
+                disk.resolve("data"),
+                MIB,
+                256 << 10,
+                256 << 10,
+                Duration.ofSeconds(1),
+                mapBytes,
+                reserveBytes,
+                0,
+                ReadMode.LOOP,
+                1,
+                Duration.ofSeconds(10));
+    }
+
+    private void fillUpAndMakeRoom(Ballast disk, boolean inRuns) throws IOException, InterruptedException {
+        StorageConfig config = config(disk.mount(), 0, 0);
+        LmdbStorage storage = open(config, inRuns);
+        int acknowledged = 0;
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        // A merge may make a little room at any moment, so the refusal is not asked for twice.
+        for (Pressure refused = null;
+                refused != Pressure.STORAGE_FULL;
+                refused = refusal(storage, WriteKind.REPLICA_MERGE)) {
+            assertThat(deadline - System.nanoTime())
+                    .as("time left to fill the disk")
+                    .isPositive();
+            if (refused == null) {
+                commit(storage, "key" + acknowledged, 4000);
+                acknowledged++;
+            }
+        }
+        assertThat(storage.shared().tables.usesRuns()).isEqualTo(inRuns);
+        assertThat(acknowledged).isGreaterThan(1000);
+        for (int i = 0; i < acknowledged; i++) {
+            assertThat(get(storage, "key" + i))
+                    .as("key %d of %d", i, acknowledged)
+                    .isNotNull();
+        }
+        storage.halt();
+        storage = open(config);
+        assertThat(get(storage, "key" + (acknowledged - 1))).isNotNull();
+        disk.remove();
+        LmdbStorage restarted = storage;
+        await().atMost(PATIENCE).until(() -> refusal(restarted, WriteKind.CLIENT_PUT) == null);
+        commit(storage, "one more", 1000);
+        storage.close();
+        storage = open(config);
+        for (int i = 0; i < acknowledged; i++) {
+            assertThat(get(storage, "key" + i))
+                    .as("key %d of %d", i, acknowledged)
+                    .isNotNull();
+        }
+        assertThat(get(storage, "one more")).isNotNull();
+        storage.close();
+        assertThat(fatal).as("a full disk does not end the process").isNotDone();
+    }
+
+    private void write(LmdbStorage storage, WriteKind kind, int keys, int bytes) {
+        for (int key = 0; key < keys; key++) {
+            if (refusal(storage, kind) != null) {
+                await().atMost(PATIENCE).until(() -> refusal(storage, kind) == null);
+            }
+            commit(storage, "key" + key, bytes);
+        }
+    }
+
+    private StorageStats stats(LmdbStorage storage) {
+        return loop.call(storage::stats);
+    }
+
+    private static Bytes hash(String key) {
+        return ModelledRuns.key(key.hashCode());
+    }
+
+    private long commit(LmdbStorage storage, String key, int bytes) {
+        return loop.await(loop.<CompletionStage<Durable>>call(
+                        () -> storage.commit(WriteBatch.put(Table.DATA, hash(key), Bytes.owning(new byte[bytes])))))
+                .lsn();
+    }
+
+    private @Nullable Bytes get(LmdbStorage storage, String key) {
+        return loop.await(loop.call(() -> storage.get(Table.DATA, hash(key))));
+    }
+
+    private @Nullable Pressure refusal(LmdbStorage storage, WriteKind kind) {
+        return loop.<@Nullable Pressure>call(() -> storage.refusal(kind));
+    }
+
+    private LmdbStorage open(StorageConfig config, boolean inRuns) throws IOException {
+        LmdbStorage storage = open(config);
+        Bytes level = Bytes.owning(new byte[] {(byte) (Feature.RUNS.level() - (inRuns ? 0 : 1))});
+        loop.await(loop.<CompletionStage<Durable>>call(
+                () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, level))));
+        return storage;
+    }
+
+    private LmdbStorage open(StorageConfig config) throws IOException {
+        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
+    }
+}
