@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import dev.quorate.core.ring.BucketType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -172,6 +173,19 @@ class ArchitectureTest {
                                     > place))
                     .check(CLASSES);
         }
+    }
+
+    @Test
+    void onlyOneClassTellsWritesApartByTheirBucketType() {
+        noClasses()
+                .that()
+                .resideInAPackage(COORDINATION + ".write")
+                .and()
+                .haveNameNotMatching(".*[.]SemanticsByType([$].*)?")
+                .should()
+                .accessClassesThat()
+                .belongToAnyOf(BucketType.class)
+                .check(CLASSES);
     }
 
     @Test

@@ -15,7 +15,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -24,9 +23,7 @@ import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.version.CausalContext;
-import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.Dot;
-import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
@@ -39,10 +36,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at one write: decides by this node's record what the write supersedes, mints its dot, and answers when
- * {@link WriteFanOut} has stored it on W nodes. A plain write that was not alone continues in {@link Rewrites}. Confined to the event loop.
+ * One attempt at one write, with the same steps for every type of bucket: it checks that a quorum is reachable, reads
+ * other owners if the write needs that, builds and stores this node's record, replicates it through
+ * {@link WriteFanOut}, and answers when W nodes have it. {@link WriteSemantics} decides what differs by type. A plain
+ * write that was not alone on a majority of the owners continues in {@link Rewrites}. Confined to the event loop.
  */
-final class WriteAttempt implements WriteFanOut.QuorumListener {
+final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.Outcome {
     private static final String TOO_MANY_WRITES = "too many writes of this key are waiting";
 
     private final WriteCoordinator coordinator;
@@ -61,7 +60,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private @Nullable ReplicaTimes times;
     private DeadlineWheel.Handle timer;
     private final Bucket.BlindWrites policy;
-    private final BucketType type;
+    private final WriteSemantics semantics;
     private final boolean plain;
     private long asOf;
     // Null unless the owners judge the write.
@@ -73,7 +72,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private int expirySeconds;
     private CausalContext alsoSuperseded = CausalContext.EMPTY;
     // What other owners held before a removal in a set or counter.
-    private MergingWrites.@Nullable Observed observed;
+    private RemovalReads.@Nullable Observed observed;
+    // This node's record before the write. Set only while the next one is built, so that no waiting write retains it.
+    private @Nullable StoredRecord replaced;
     private long number;
     private long numberExpiryMillis;
     private boolean quorumMet;
@@ -103,10 +104,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         this.asOf = ring.version().packed();
         Bucket bucket = local.keyspace().bucketOf(key);
         this.policy = bucket == null ? Bucket.BlindWrites.SIBLING : bucket.blindWrites();
-        this.type = bucket == null ? BucketType.SIBLINGS : bucket.type();
-        this.plain = type == BucketType.SIBLINGS
-                ? local.rules().plainWrites().isPlain(command, policy)
-                : type == BucketType.LATEST;
+        this.semantics = coordinator.semantics.of(bucket);
+        this.plain = semantics.isPlain(command, policy);
         this.fanOut = new WriteFanOut(
                 coordinator,
                 key,
@@ -137,14 +136,14 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     /** Makes the checks that need no record, then writes. */
     void begin(boolean retryOfUnknown) {
-        boolean mayCountTwice = retryOfUnknown && type == BucketType.COUNTER && !command.isDelete();
-        Failure early = mayCountTwice ? coordinator.merging.unknownRetry() : refuseEarly();
+        Failure unsafeRetry = retryOfUnknown ? semantics.refusesUnknownRetry(command) : null;
+        Failure early = unsafeRetry != null ? unsafeRetry : refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
         } else if (plain) {
             tally = plainTally();
             write(retryOfUnknown);
-        } else if (MergingWrites.readsFirst(type, command)) {
+        } else if (semantics.readsFirst(command)) {
             observeAndWrite();
         } else if (tally == null) {
             write(retryOfUnknown);
@@ -163,7 +162,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     private void observeAndWrite() {
         List<NodeId> readable = local.ownership().owners(key, hash);
-        coordinator.merging.observe(
+        coordinator.removalReads.observe(
                 command,
                 hash,
                 command.localQuorum() ? coordinator.datacenter.near(readable) : readable,
@@ -180,7 +179,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         int counting = countingOwners().size();
         int majority = local.rules().lifecycle().ownersForAlone(counting);
         boolean judged = command.w() >= majority
-                && (type == BucketType.LATEST || local.rules().plainWrites().mayRewrite(command.attempt()))
+                && semantics.mayRewrite(command)
                 && local.rules().allows(ring, Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
@@ -201,7 +200,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
     }
 
-    /** Makes a new write in a bucket of the type latest, with a time above that of the earlier attempt. */
+    /** Builds the write anew, on top of an earlier attempt that missed its quorum. */
     void beginAgain(RequestLedger.KnownWrite earlier) {
         ownDot = earlier.dot();
         alsoSuperseded = earlier.effective();
@@ -228,7 +227,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             }
             Dot dot = known.dot();
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-            if (dot == null || held == null || !includes(held, dot) || !fanOut.hasOwnPosition()) {
+            if (dot == null || held == null || !semantics.stillHolds(held, dot) || !fanOut.hasOwnPosition()) {
                 // The record was damaged and perhaps replaced by those of others, or was delivered to its owner.
                 // Replicating it would acknowledge a write that is stored nowhere.
                 finish(unknown(
@@ -242,12 +241,6 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         if (!accepted) {
             finish(neverBegan(TOO_MANY_WRITES));
         }
-    }
-
-    private boolean includes(StoredRecord held, Dot dot) {
-        return type == BucketType.COUNTER
-                ? local.rules().versions().counters().stillHolds(held, dot)
-                : held.object().context().covers(dot);
     }
 
     private List<NodeId> countingOwners() {
@@ -289,7 +282,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     private @Nullable Failure refusedByStorage() {
         return coordinator.refusedByStorage(
-                MergingWrites.onlyRemoves(command) ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
+                semantics.onlyRemoves(command) ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
     }
 
     private void apply(Lookup lookup, boolean retryOfUnknown, boolean bootRenewed) {
@@ -297,7 +290,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
             return;
         }
-        if ((plain || type != BucketType.SIBLINGS || overwrite == Overwrite.REWRITTEN)
+        if ((plain || !semantics.toleratesLateWrites() || overwrite == Overwrite.REWRITTEN)
                 && node.clock().nanos() >= deadlineNanos) {
             // The timer is late, as after a pause. The client has given up, and may have written the key again.
             expire();
@@ -322,7 +315,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             return;
         }
         StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-        CausalContext effective = effectiveContext(held, retryOfUnknown);
+        CausalContext effective = semantics.effectiveContext(command, policy, held, retryOfUnknown);
         if (effective == null) {
             finish(Result.failed(Failure.of(Failure.Kind.CONTEXT_REQUIRED)));
             return;
@@ -345,15 +338,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             return;
         }
         expirySeconds = local.lifetimes().expiryOf(command);
-        if (type == BucketType.SIBLINGS) {
-            putSibling(held, effective);
-        } else {
-            putMerging(held, effective);
-        }
+        build(held, effective);
     }
 
-    private void putMerging(@Nullable StoredRecord held, CausalContext seen) {
-        if (observed == null && coordinator.merging.dropsExpired(type, held)) {
+    private void build(@Nullable StoredRecord held, CausalContext effective) {
+        if (observed == null && held != null && semantics.needsOtherOwners(held)) {
             observeAndWrite();
             return;
         }
@@ -365,52 +354,21 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         StoredRecord known = read == null
                 ? held
                 : local.lifetimes().toStore(held, local.rules().versions().merge(held, key, read));
-        Result<MergingWrites.BuiltWrite> result = coordinator.merging.build(type, command, known, seen, expirySeconds);
-        if (result instanceof Result.Answered<MergingWrites.BuiltWrite> built) {
-            store(
-                    held,
-                    built.answer().record(),
-                    built.answer().dot(),
-                    built.answer().context());
-        } else if (result instanceof Result.Failed<MergingWrites.BuiltWrite> refused) {
-            finish(Result.failed(refused.failure()));
-        }
+        replaced = held;
+        semantics.build(command, known, effective, expirySeconds == 0 ? Sibling.NO_EXPIRY : expirySeconds, this);
+        replaced = null;
     }
 
-    /** A key may hold a value from a clock that was far ahead. A client that picks the latest sibling must still get the later write. */
-    private static long latestTimeIn(@Nullable StoredRecord held) {
-        long latest = 0;
-        for (Sibling sibling : held == null ? List.<Sibling>of() : held.object().siblings()) {
-            latest = Math.max(latest, sibling.hybridTime());
-        }
-        return latest;
+    @Override
+    public void refused(Failure failure) {
+        finish(Result.failed(failure));
     }
 
-    private void putSibling(@Nullable StoredRecord held, CausalContext effective) {
-        Dot dot = coordinator.mint.mint();
-        StoredRecord record = local.rules()
-                .versions()
-                .put(
-                        held,
-                        key,
-                        effective,
-                        dot,
-                        local.hybridClock().nextAfter(latestTimeIn(held)),
-                        command.kind(),
-                        command.value(),
-                        local.nowSeconds());
-
-        if (expirySeconds != 0) {
-            VersionedObject expiring = record.object()
-                    .map(sibling -> sibling.dot().equals(dot) ? sibling.withExpiry(expirySeconds) : sibling);
-            record = new StoredRecord(key, expiring, record.own(), record.hints());
-        }
-        store(held, record, dot, effective);
-    }
-
-    private void store(@Nullable StoredRecord held, StoredRecord built, Dot dot, CausalContext effective) {
+    /** Stores the record on this node, and sends it to the other owners while the log syncs. */
+    @Override
+    public void built(StoredRecord built, Dot dot, CausalContext effective) {
         if (!local.fits(built)) {
-            finish(Result.failed(tooLarge(built.size(), local.largestRecordBytes())));
+            finish(Result.failed(coordinator.refusals.tooLarge(built.size(), local.largestRecordBytes())));
             return;
         }
         ownDot = dot;
@@ -419,7 +377,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             entry.minted(dot, effective, overwrite);
         }
         local.work().written(hash, record.object().valueBytes(), 1);
-        replicate(record, dot, effective, local.marks().commitMarked(hash, held, record));
+        replicate(record, dot, effective, local.marks().commitMarked(hash, replaced, record));
     }
 
     /**
@@ -445,28 +403,6 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         });
     }
 
-    /** What the write supersedes; null if the bucket requires a context and there is none. */
-    private @Nullable CausalContext effectiveContext(@Nullable StoredRecord held, boolean retryOfUnknown) {
-        CausalContext seen = command.seen();
-        if (type != BucketType.SIBLINGS) {
-            // No context removes anything here. That of the type latest carries a time.
-            return seen == null ? CausalContext.EMPTY : seen;
-        }
-        if (seen != null && !plain && local.rules().tellsWhatWasSeen(seen)) {
-            return seen;
-        }
-        CausalContext heldContext =
-                held == null ? CausalContext.EMPTY : held.object().context();
-        return switch (policy) {
-            case OVERWRITE_SEEN, SIBLING -> {
-                CausalContext blind = local.rules().blindContext(policy, heldContext, retryOfUnknown);
-                yield seen == null ? blind : blind.union(seen);
-            }
-            // With this condition a client can create a key that it has never read.
-            case REJECT -> command.ifAbsent() ? CausalContext.EMPTY : null;
-        };
-    }
-
     private @Nullable Failure refuse(@Nullable StoredRecord held, CausalContext effective) {
         // Checked before, but since then the write may have waited behind a read, with thousands of others.
         Failure byStorage = refusedByStorage();
@@ -482,74 +418,14 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             return Failure.of(Failure.Kind.CONTEXT_INVALID)
                     .with("cause", "it covers writes of " + node.self() + " that do not exist");
         }
-        if (held == null || type != BucketType.SIBLINGS) {
-            return null;
-        }
-        Failure violation = command.isConditional() && local.rules().lifecycle().checksAtMint()
-                ? coordinator.conditions.violation(command, held.object(), alsoSuperseded)
-                : null;
-        if (violation != null) {
-            return violation;
-        }
-        int staying = 0;
-        for (Sibling sibling : held.object().siblings()) {
-            if (!effective.covers(sibling.dot())) {
-                staying++;
-            }
-        }
-        // A merge may have brought more siblings together. A write that replaces some of them reduces their number, and
-        // is accepted.
-        boolean grows = staying == held.object().siblingCount();
-        if (grows && staying >= local.config().maxSiblings() && !resolvesOthers(held, effective)) {
-            coordinator.siblingsRefused.increment();
-            return Failure.of(Failure.Kind.TOO_MANY_SIBLINGS)
-                    .with("siblings", staying)
-                    .with("limit", local.config().maxSiblings());
-        }
-        return staying == 0 ? null : refuseForSize(held, effective);
-    }
-
-    /**
-     * Whether the write supersedes siblings that this node lacks and may never get: the siblings from both sides of a
-     * partition can be too large to merge, and this client merges those of the other side. If they can be merged, this
-     * node gets them soon, and then the write is accepted anyway.
-     */
-    private boolean resolvesOthers(StoredRecord held, CausalContext effective) {
-        long together = held.size() + (long) owners.size() * local.config().maxAnswerBytes();
-        CausalContext known = held.object().context();
-        return together > local.largestRecordBytes() && !known.union(effective).equals(known);
-    }
-
-    /** Refuses a write that could be stored, but whose siblings would never fit into one answer. */
-    private @Nullable Failure refuseForSize(StoredRecord held, CausalContext effective) {
-        if (coordinator.sizes.surelyFits(held.object().siblingCount() + 1)) {
-            return null;
-        }
-        int limit = local.config().maxAnswerBytes();
-        long before = 0;
-        long bytes = coordinator.sizes.plain(command.kind(), command.value(), key);
-        for (Sibling sibling : held.object().siblings()) {
-            long size = coordinator.sizes.plain(sibling.kind(), sibling.value(), key);
-            before += size;
-            bytes += effective.covers(sibling.dot()) ? 0 : size;
-        }
-        boolean fits = bytes <= Math.max(limit, before) || resolvesOthers(held, effective);
-        return fits ? null : tooLarge(bytes, limit);
-    }
-
-    private Failure tooLarge(long bytes, long limit) {
-        coordinator.siblingsRefused.increment();
-        return Failure.of(Failure.Kind.TOO_MANY_SIBLINGS).with("bytes", bytes).with("limit_bytes", limit);
+        return held == null ? null : semantics.refuses(command, held, effective, alsoSuperseded, owners.size());
     }
 
     private void replicate(
             StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
         VersionedObject object = record.object();
-        if (type == BucketType.COUNTER) {
-            number = CounterRules.stateOf(record, local.nowSeconds()).value();
-            boolean expires = command.mutation() != null && object.endSeconds() != Sibling.NO_EXPIRY;
-            numberExpiryMillis = expires ? ExpiryTimes.millisOf(object.endSeconds(), 0) : 0;
-        }
+        number = semantics.numberIn(record);
+        numberExpiryMillis = semantics.numberExpiryMillis(command, record);
         if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
             answerContext = local.rules().versions().readContext(object);
             answerObject = object;

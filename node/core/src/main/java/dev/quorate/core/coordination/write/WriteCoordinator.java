@@ -15,7 +15,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
-import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
@@ -44,9 +43,10 @@ public final class WriteCoordinator {
     final QuorumSizes quorums;
     final FallbackTimer fallbackTimer;
     final Rewrites rewrites;
-    final MergingWrites merging;
+    final RemovalReads removalReads;
+    final SemanticsByType semantics;
     final WriteCondition conditions;
-    final Metrics.Counter siblingsRefused;
+    final SizeRefusals refusals;
 
     private final NodeContext node;
     private final RequestLedger ledger;
@@ -80,9 +80,10 @@ public final class WriteCoordinator {
         this.retriesDriven = metrics.counter("retries_driven_total", "Retries that replicated the write again");
         this.retriesAnswered = metrics.counter("retries_answered_total", "Retries answered with the first outcome");
         this.retriesRefused = metrics.counter("retries_refused_total", "Retries refused: too many");
-        this.siblingsRefused = metrics.counter("siblings_refused_total", "Writes refused: too many siblings");
+        this.refusals = new SizeRefusals(metrics);
         this.rewrites = new Rewrites(this, local, reads);
-        this.merging = new MergingWrites(local, mint, reads);
+        this.removalReads = new RemovalReads(local, reads);
+        this.semantics = new SemanticsByType(local, mint, sizes, conditions, refusals);
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
@@ -126,8 +127,7 @@ public final class WriteCoordinator {
         } else {
             retriesDriven.increment();
             ledger.reopen(known);
-            if (local.keyspace().typeOf(command.key()) == BucketType.LATEST) {
-                // The first attempt may have lost to an earlier write from a fast clock (rules.md T2).
+            if (semantics.of(local.keyspace().bucketOf(command.key())).rebuildsOnRetry()) {
                 RequestLedger.KnownWrite entry = ledger.open(command, hash);
                 new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).beginAgain(known);
             } else {

@@ -1,4 +1,13 @@
-/** Coordinates a write: builds the key's next record on this node, stores it on W replicas, and recognises retries. */
+/**
+ * Coordinates a write: builds the key's next record on this node, stores it on W replicas, and recognises retries.
+ *
+ * <p>{@code WriteCoordinator} looks for an earlier attempt in the {@code RequestLedger}, and starts a
+ * {@code WriteAttempt}. That has the {@code WriteSemantics} of the bucket's type build the record, and commits it while
+ * {@code WriteFanOut} sends it to the other owners.
+ *
+ * <p>The writes of a new bucket type need a class that implements {@code WriteSemantics}, and a line in
+ * {@code SemanticsByType}. {@code LatestWrites} is the shortest example.
+ */
 @NullMarked
 package dev.quorate.core.coordination.write;
 

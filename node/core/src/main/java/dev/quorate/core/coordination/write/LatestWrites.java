@@ -1,0 +1,53 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.replica.Lifetimes;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.LatestRules;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes in buckets of the type latest, where a merge keeps the value with the highest time. A write gets a time above
+ * this node's clock, its record and the client's context, so that it beats every value that it can know of. Confined to
+ * the event loop.
+ */
+final class LatestWrites implements WriteSemantics {
+    private final LocalReplica local;
+    private final VersionRules versions;
+    private final DotMint mint;
+
+    LatestWrites(LocalReplica local, DotMint mint) {
+        this.local = local;
+        this.versions = local.rules().versions();
+        this.mint = mint;
+    }
+
+    /** Another owner may hold an earlier write from a fast clock, which only a second write with a higher time beats. */
+    @Override
+    public boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
+        return true;
+    }
+
+    /** The first attempt may have lost to an earlier write from a fast clock (rules.md T2). */
+    @Override
+    public boolean rebuildsOnRetry() {
+        return true;
+    }
+
+    @Override
+    public void build(
+            WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
+        long time =
+                versions.latest().timeOfWrite(held, seen, local.hybridClock().next());
+        Sibling written = new Sibling(mint.mint(), time, command.kind(), command.value(), expirySeconds, true);
+        outcome.built(
+                versions.putLatest(held, command.key(), written, Lifetimes.writtenSeconds(written)),
+                written.dot(),
+                LatestRules.withTime(CausalContext.EMPTY, written));
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.coordination.read.ReadCoordinator;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Overwrite;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a key's owners before a write removes set items or increments. Such a write removes only what its coordinator
+ * has seen, and this node's record may lack acknowledged writes. Confined to the event loop.
+ */
+final class RemovalReads {
+    /** What the owners held before a removal; {@code object} is null if they held nothing, or did not answer. */
+    record Observed(@Nullable VersionedObject object, Overwrite overwrite) {}
+
+    private final LocalReplica local;
+    private final ReadCoordinator reads;
+    private final Metrics.Counter unconfirmed;
+
+    RemovalReads(LocalReplica local, ReadCoordinator reads) {
+        this.local = local;
+        this.reads = reads;
+        Metrics metrics = local.node().metrics();
+        this.unconfirmed = metrics.counter(
+                "removals_unconfirmed_total", "Removals in sets and counters that read fewer than R owners");
+    }
+
+    /** Reads R of these owners, or all that are reachable. The write goes on whatever they answer (rules.md N3). */
+    void observe(WriteCommand command, KeyHash hash, List<NodeId> owners, Duration timeout, Consumer<Observed> then) {
+        Bucket bucket = local.keyspace().bucketOf(command.key());
+        int majority = owners.size() / 2 + 1;
+        int wanted = bucket == null || command.localQuorum() ? majority : bucket.r();
+        int r = (int) Math.max(
+                1,
+                Math.min(wanted, owners.stream().filter(local.node()::reachable).count()));
+        GetCommand get = new GetCommand(
+                command.key(), r, 0, Mode.STRICT, command.localQuorum(), 0, r < wanted ? null : Consistency.DEFAULT);
+        reads.readForRewrite(get, hash, timeout, result -> {
+            GetAnswer read = result.match(answer -> answer, failure -> null);
+            if (read == null || r < wanted) {
+                unconfirmed.increment();
+            }
+            boolean complete = read != null && r >= majority && command.w() >= majority;
+            then.accept(new Observed(
+                    read == null ? null : read.object(), complete ? Overwrite.AT_ONCE : Overwrite.UNKNOWN));
+        });
+    }
+}

@@ -1,0 +1,121 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.coordination.quorum.AnswerSize;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.SetRules;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
+import dev.quorate.core.version.VersionedObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes in buckets of the type set. Each item is a sibling with a dot of its own. A write supersedes the siblings that
+ * this node has seen of the items that it names, so an add wins over a concurrent removal. Confined to the event loop.
+ */
+final class SetWrites implements WriteSemantics {
+    private final LocalReplica local;
+    private final VersionRules versions;
+    private final DotMint mint;
+    private final Metrics.Counter setsFull;
+
+    SetWrites(LocalReplica local, DotMint mint) {
+        this.local = local;
+        this.versions = local.rules().versions();
+        this.mint = mint;
+        Metrics metrics = local.node().metrics();
+        this.setsFull = metrics.counter("set_adds_refused_total", "Adds refused: the set is full");
+    }
+
+    @Override
+    public boolean onlyRemoves(WriteCommand command) {
+        return command.isDelete()
+                || command.mutation() instanceof Mutation.SetUpdate update
+                        && update.add().isEmpty();
+    }
+
+    /** True for a removal of items, and for a delete of the whole set. */
+    @Override
+    public boolean readsFirst(WriteCommand command) {
+        return command.mutation() instanceof Mutation.SetUpdate update
+                ? !update.remove().isEmpty()
+                : command.mutation() == null;
+    }
+
+    /** Even an add supersedes the expired items, and this node may have missed a touch that extended their lives. */
+    @Override
+    public boolean needsOtherOwners(StoredRecord held) {
+        int nowSeconds = local.nowSeconds();
+        return held.object().siblings().stream().anyMatch(item -> item.expirySeconds() <= nowSeconds);
+    }
+
+    @Override
+    public void build(
+            WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
+        long time = local.hybridClock().next();
+        List<Sibling> written = new ArrayList<>();
+        Predicate<Bytes> superseded = item -> true;
+        if (command.mutation() instanceof Mutation.SetUpdate update) {
+            update.expiriesWithin(expirySeconds)
+                    .forEach((item, end) ->
+                            written.add(new Sibling(mint.mint(), time, Sibling.Content.VALUE, item, end)));
+            Set<Bytes> named = new TreeSet<>(update.add());
+            named.addAll(update.remove());
+            superseded = named::contains;
+        }
+        if (written.isEmpty()) {
+            written.add(new Sibling(mint.mint(), time, Sibling.Content.TOMBSTONE, Bytes.EMPTY));
+        }
+        int droppable = local.lifetimes().droppableSeconds(held);
+        int nowSeconds = local.nowSeconds();
+        StoredRecord record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, droppable);
+        if (droppable < nowSeconds && excess(held, record.object()) != null) {
+            // Items that have expired by an unconfirmed clock stay only while the set has room for them.
+            record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, nowSeconds);
+        }
+        String excess = onlyRemoves(command) ? null : excess(held, record.object());
+        if (excess != null) {
+            setsFull.increment();
+            outcome.refused(SizeRefusals.full("the set would have " + excess
+                    + ". Nothing was written: remove items, or spread them over several keys"));
+            return;
+        }
+        outcome.built(record, written.get(written.size() - 1).dot(), CausalContext.EMPTY);
+    }
+
+    /** Null unless the write makes the set grow beyond a limit. A merge may have exceeded it already. */
+    private @Nullable String excess(@Nullable StoredRecord held, VersionedObject set) {
+        int mostItems = Mutation.SetUpdate.MAX_ITEMS;
+        ReplicationConfig config = local.config();
+        // As much as the siblings of an ordinary key may take.
+        long mostBytes = Math.min(
+                (long) config.maxSiblings() * config.maxRecordBytes(),
+                Math.max(config.maxRecordBytes(), config.maxAnswerBytes() - AnswerSize.overheadBytes(mostItems)));
+        if (set.siblingCount() <= mostItems && set.valueBytes() <= mostBytes) {
+            return null;
+        }
+        List<Sibling> before = held == null ? List.of() : local.lifetimes().shown(held.key(), held.object());
+        List<Sibling> after = SetRules.distinct(set.values());
+        if (after.size() > Math.max(mostItems, before.size())) {
+            return after.size() + " items, and the limit is " + mostItems;
+        }
+        return bytesOf(after) > Math.max(mostBytes, bytesOf(before))
+                ? bytesOf(after) + " bytes, and the limit is " + mostBytes
+                : null;
+    }
+
+    private static long bytesOf(List<Sibling> items) {
+        return items.stream().mapToLong(item -> item.value().length()).sum();
+    }
+}

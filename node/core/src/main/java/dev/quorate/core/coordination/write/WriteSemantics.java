@@ -1,0 +1,131 @@
+package dev.quorate.core.coordination.write;
+
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a write means in one type of bucket. {@link WriteAttempt} takes every write through the same steps, and asks
+ * here wherever the types differ. Only {@link #build} is required: the defaults suit a type whose records merge on
+ * their own, and whose writes need no read. The methods stand in the order in which an attempt calls them.
+ *
+ * <p>A shard has one instance for each type, listed in {@link SemanticsByType}, so an instance keeps nothing about a
+ * single write. Confined to the event loop.
+ */
+interface WriteSemantics {
+    /** Receives the result of {@link #build}. The attempt itself implements it, so a write allocates no result. */
+    interface Outcome {
+        /**
+         * @param dot the last one that was minted for the write
+         * @param context what the context of the answer covers besides that dot
+         */
+        void built(StoredRecord record, Dot dot, CausalContext context);
+
+        /** Nothing was written. Dots that were minted for the write stay unused. */
+        void refused(Failure failure);
+    }
+
+    /**
+     * Whether the write is plain: it must replace every write that was acknowledged before it began, including those
+     * that this node has missed. The owners then say whether they hold another sibling, and {@link Rewrites} follows up.
+     */
+    default boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
+        return false;
+    }
+
+    /**
+     * Whether a retry of a write that missed its quorum here is built anew. Otherwise the record of the first attempt
+     * is replicated again, if this node {@link #stillHolds} it.
+     */
+    default boolean rebuildsOnRetry() {
+        return false;
+    }
+
+    /** Whether this node's record includes the write that it made with this dot. */
+    default boolean stillHolds(StoredRecord held, Dot dot) {
+        return held.object().context().covers(dot);
+    }
+
+    /** Judges a retry whose first attempt this node does not know. Null if it does no harm to apply it twice. */
+    default @Nullable Failure refusesUnknownRetry(WriteCommand command) {
+        return null;
+    }
+
+    /** Whether the write adds no data, so that a node with a full disk still accepts it. */
+    default boolean onlyRemoves(WriteCommand command) {
+        return command.isDelete();
+    }
+
+    /** Whether this attempt of a plain write may be made a second time, to replace what other owners hold. */
+    default boolean mayRewrite(WriteCommand command) {
+        return true;
+    }
+
+    /** Whether the write removes what exists, and so has to learn from other owners first what that is. */
+    default boolean readsFirst(WriteCommand command) {
+        return false;
+    }
+
+    /**
+     * Whether a write that is not plain may still be built after its deadline. By then the client may have written the
+     * key again, so this is safe only if the late write cannot undo the newer one.
+     */
+    default boolean toleratesLateWrites() {
+        return false;
+    }
+
+    /**
+     * The context that the write has seen, which {@link #build} receives. Null if the bucket requires a context and the
+     * client sent none.
+     */
+    default @Nullable CausalContext effectiveContext(
+            WriteCommand command, Bucket.BlindWrites policy, @Nullable StoredRecord held, boolean retryOfUnknown) {
+        CausalContext seen = command.seen();
+        return seen == null ? CausalContext.EMPTY : seen;
+    }
+
+    /**
+     * Checks the write against this node's record before a dot is minted. Null if it may go on.
+     *
+     * @param alsoSuperseded the part of {@code effective} that the coordinator has read, and not the client
+     * @param owners how many owners get the write
+     */
+    default @Nullable Failure refuses(
+            WriteCommand command,
+            StoredRecord held,
+            CausalContext effective,
+            CausalContext alsoSuperseded,
+            int owners) {
+        return null;
+    }
+
+    /** Whether this node's record shows that other owners must be read, although {@link #readsFirst} was false. */
+    default boolean needsOtherOwners(StoredRecord held) {
+        return false;
+    }
+
+    /**
+     * Mints the dots of the write and builds the key's next record, or refuses the write. It stores nothing, and calls
+     * {@code outcome} exactly once before it returns.
+     *
+     * @param held this node's record, merged with those of the other owners if they were read
+     * @param expirySeconds {@link Sibling#NO_EXPIRY} for none
+     */
+    void build(
+            WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome);
+
+    /** The number that the answer carries, such as the value of a counter after the write; 0 for none. */
+    default long numberIn(StoredRecord written) {
+        return 0;
+    }
+
+    /** The Unix time at which that number expires; 0 if the answer carries none. */
+    default long numberExpiryMillis(WriteCommand command, StoredRecord written) {
+        return 0;
+    }
+}
