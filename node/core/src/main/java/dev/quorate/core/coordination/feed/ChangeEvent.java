@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the state that a change feed delivers for one key: the listed records, merged with those of a majority of the owners, and stored on a majority
- * (changes.md X4). Confined to the event loop.
+ * Finds the state that a change feed delivers for one key: the listed records, merged with those of a majority of the
+ * owners. That state is stored on a majority first, so that a later quorum read cannot show an older one (changes.md X4).
+ * Confined to the event loop.
  */
 final class ChangeEvent {
     private final ChangeRound round;

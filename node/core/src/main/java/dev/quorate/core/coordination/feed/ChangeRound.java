@@ -33,7 +33,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all members for their changes, makes one event of each key, and moves the cursor over what it delivers (changes.md X4 and X6). Confined to the event loop. */
+/**
+ * One try at a page of a change feed: asks all members for the keys that changed after the cursor, and makes one
+ * {@link ChangeEvent} of each key. The cursor moves only over what the page delivers, so that a consumer misses no
+ * change (changes.md X4 and X6). Confined to the event loop.
+ */
 final class ChangeRound {
     private static final int PAGE_BYTES = 1 << 20;
     private static final int FEWEST_KEYS_OF_A_MEMBER = 32;

@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the linearizable records in a page of a scan by what a get would answer. A state that all owners confirm is chosen; every other key is read
+ * Replaces the linearizable records in a page of a scan by what a get would answer, since a stored record may be a
+ * proposal that was never chosen. A state that all owners confirm is chosen; every other key is read on its own
  * (consensus.md P6). Confined to the event loop.
  */
 public final class RegisterScan {

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decompresses values for clients. */
+/**
+ * Decompresses values for clients. Nodes store and replicate a value in its compressed form, and restore it only when it
+ * leaves in an answer.
+ */
 public final class PlainValues {
     private PlainValues() {}
 

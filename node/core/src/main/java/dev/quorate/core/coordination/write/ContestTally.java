@@ -4,7 +4,11 @@ import dev.quorate.core.coordination.quorum.WriteQuorum;
 import dev.quorate.core.operation.Contest;
 import org.jspecify.annotations.Nullable;
 
-/** What the owners say about one conditional or plain write, by position in the row. Confined to the coordinator's event loop. */
+/**
+ * Counts the owners that say whether they hold a rival of one conditional or plain write, by position in the key's row.
+ * A write that is alone on a majority has missed no write that a majority had acknowledged. Confined to the
+ * coordinator's event loop.
+ */
 final class ContestTally {
     private final int owners;
     private final int required;

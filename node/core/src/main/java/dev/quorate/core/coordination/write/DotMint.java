@@ -6,7 +6,10 @@ import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 
-/** Mints one shard's dots: sequence numbers that strictly grow within a boot, and boots that never repeat (rules.md A2). */
+/**
+ * Mints one shard's dots, the unique names of its writes. Replicas drop a write whose dot they know already, so no dot
+ * may repeat: sequence numbers strictly grow within a boot, and a boot number is never used twice (rules.md A2).
+ */
 public final class DotMint {
     private final ShardRange range;
     private final SafetyRules rules;

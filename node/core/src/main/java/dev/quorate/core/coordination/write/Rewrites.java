@@ -24,8 +24,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes plain writes that reached W without being alone on a majority of the owners: reads a majority and, if that holds another sibling, writes
- * once more with a new dot (rules.md O3 to O5). Confined to the event loop.
+ * Makes a plain write replace the earlier writes that its coordinator had missed. If the write reached W without being
+ * alone on a majority of the owners, this class reads a majority and, if that holds another sibling, writes once more
+ * with a new dot that supersedes it (rules.md O3 to O5). Confined to the event loop.
  */
 final class Rewrites {
     /**
