@@ -9,7 +9,6 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.scaling.ScalingDecision;
 import dev.quorate.core.scaling.ScalingMember;
-import dev.quorate.core.scaling.ScalingRules;
 import dev.quorate.core.scaling.WorkHistory;
 import dev.quorate.core.scaling.WorkSample;
 import java.time.Duration;
@@ -23,7 +22,6 @@ public final class Autoscaling {
     private final NodeContext node;
     private final Membership membership;
     private final Shards shards;
-    private final ScalingRules rules = new ScalingRules();
     private final long beganNanos;
     // Null until the node serves at level 5.
     private @Nullable WorkHistory history;
@@ -100,7 +98,7 @@ public final class Autoscaling {
                 members.add(new ScalingMember(entry, view.work(), downFor(view)));
             }
         }
-        return new ScalingDecision(ring, members, node.clock().wallMillis() / 1000, rules);
+        return new ScalingDecision(ring, members, node.clock().wallMillis() / 1000);
     }
 
     private @Nullable Duration downFor(MemberView view) {

@@ -19,7 +19,6 @@ import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
@@ -337,7 +336,7 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
 
     final class Node extends CoreNode {
         Node(NodeId id) {
-            super(ConsensusWorld.this, id, committed, new TransferRules());
+            super(ConsensusWorld.this, id, committed);
             plantedRules = mistake.apply(new SafetyRules(new VersionRules((kept, dropped) -> {})));
         }
 

@@ -7,7 +7,6 @@ import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.replica.HintRules;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Capacity;
@@ -46,15 +45,13 @@ public abstract class CoreNode extends TestNode {
     ClockRules clockRules = new OwnClocks();
 
     private final RingState firstRing;
-    private final TransferRules transferRules;
     private NodeCore core;
     private CompletableFuture<Void> started;
 
-    CoreNode(Testbed<?> testbed, NodeId id, RingState ring, TransferRules transferRules) {
+    CoreNode(Testbed<?> testbed, NodeId id, RingState ring) {
         super(testbed, id);
         this.ring = ring;
         this.firstRing = ring;
-        this.transferRules = transferRules;
     }
 
     /** Its next process starts with an empty disk and the first ring. */
@@ -76,9 +73,7 @@ public abstract class CoreNode extends TestNode {
     protected final Receiver run(NodeEnvironment ports) {
         SafetyRules rules =
                 new SafetyRules(
-                        SafetyRules.production(ports.metrics(), Runnable::run).versions(),
-                        new HintRules(),
-                        transferRules) {
+                        SafetyRules.production(ports.metrics(), Runnable::run).versions(), new HintRules()) {
                     @Override
                     public LifecycleRules lifecycle() {
                         return lifecycleRules();

@@ -20,7 +20,6 @@ import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ChangeFeed;
@@ -79,8 +78,7 @@ final class FeedWorld {
                         Feature.LATEST_LEVEL),
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 new AntiEntropyConfig(true, NEVER, SOON, SOON, TIMEOUT, 4, 50_000, 32L << 20, NEVER),
-                ReplicationConfig.DEFAULTS,
-                new TransferRules());
+                ReplicationConfig.DEFAULTS);
         cluster.nodes().forEach(node -> node.plantedRules = rules);
         Duration margin = Duration.ofSeconds(MARGIN_SECONDS);
         cluster.restartWith(

@@ -20,7 +20,6 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.ReplicationConfig;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.RingEdit;
@@ -47,8 +46,8 @@ import java.util.stream.Stream;
 public final class ManualCluster extends Testbed<ManualCluster.Node> {
     /** A node whose requests to the voters are decided at once. */
     public final class Node extends CoreNode {
-        Node(NodeId id, TransferRules rules) {
-            super(ManualCluster.this, id, committed, rules);
+        Node(NodeId id) {
+            super(ManualCluster.this, id, committed);
         }
 
         @Override
@@ -167,7 +166,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
     }
 
     public ManualCluster(int nodeCount, int replicas, Bucket.BlindWrites blindWrites, AntiEntropyConfig antiEntropy) {
-        this(nodeCount, replicas, blindWrites, antiEntropy, ReplicationConfig.DEFAULTS, new TransferRules());
+        this(nodeCount, replicas, blindWrites, antiEntropy, ReplicationConfig.DEFAULTS);
     }
 
     public ManualCluster(
@@ -176,49 +175,24 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
             Bucket.BlindWrites blindWrites,
             AntiEntropyConfig antiEntropy,
             ReplicationConfig replication) {
-        this(nodeCount, replicas, blindWrites, antiEntropy, replication, new TransferRules());
-    }
 
-    public ManualCluster(
-            int nodeCount,
-            int replicas,
-            Bucket.BlindWrites blindWrites,
-            AntiEntropyConfig antiEntropy,
-            TransferRules transferRules) {
-        this(nodeCount, replicas, blindWrites, antiEntropy, ReplicationConfig.DEFAULTS, transferRules);
-    }
-
-    private ManualCluster(
-            int nodeCount,
-            int replicas,
-            Bucket.BlindWrites blindWrites,
-            AntiEntropyConfig antiEntropy,
-            ReplicationConfig replication,
-            TransferRules transferRules) {
         this(
                 RingState.of(SlotAllocator.initial(CoreNode.members(nodeCount), replicas, 3)),
                 blindWrites,
                 antiEntropy,
-                replication,
-                transferRules);
+                replication);
     }
 
     /** With any first ring. */
     public ManualCluster(RingState first) {
-        this(
-                first,
-                Bucket.BlindWrites.OVERWRITE_SEEN,
-                AntiEntropyConfig.disabled(),
-                ReplicationConfig.DEFAULTS,
-                new TransferRules());
+        this(first, Bucket.BlindWrites.OVERWRITE_SEEN, AntiEntropyConfig.disabled(), ReplicationConfig.DEFAULTS);
     }
 
     ManualCluster(
             RingState first,
             Bucket.BlindWrites blindWrites,
             AntiEntropyConfig antiEntropy,
-            ReplicationConfig replication,
-            TransferRules transferRules) {
+            ReplicationConfig replication) {
         super(7);
         this.antiEntropy = antiEntropy;
         this.committed = first;
@@ -249,7 +223,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                         Bucket.Repair.BLOCKING,
                         Bytes.EMPTY));
         this.replication = replication;
-        first.nodes().keySet().forEach(id -> add(new Node(id, transferRules)));
+        first.nodes().keySet().forEach(id -> add(new Node(id)));
     }
 
     /** Restarts all nodes with other times and rules for collection, expiry and conditions. */

@@ -4,7 +4,7 @@ import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.core.Seeds.runsAllSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.replica.TransferRules;
+import dev.quorate.core.mistakes.Planted;
 import dev.quorate.simulation.CatchingSeeds;
 import dev.quorate.simulation.PlantedMistake;
 import java.util.SortedMap;
@@ -23,62 +23,21 @@ class MoveLawTest {
 
     /** Plausible mistakes, each of which a seed must find. */
     enum Mutant {
-        NO_PROXY(new TransferRules() {
-            @Override
-            public boolean proxiesReads() {
-                return false;
-            }
-        }),
-        ACKNOWLEDGED_BEFORE_THE_RECEIVER_HAS_IT(new TransferRules() {
-            @Override
-            public boolean waitsForReceiver() {
-                return false;
-            }
-        }),
-        NO_COMPARISON_AFTER_SYNC(new TransferRules() {
-            @Override
-            public boolean comparesAfterSync() {
-                return false;
-            }
-        }),
-        FLIPPING_FORGOTTEN_BY_A_RESTART(new TransferRules() {
-            @Override
-            public boolean persistsFlipping() {
-                return false;
-            }
-        }),
-        UNKNOWN_MOVE_NOT_REFUSED(new TransferRules() {
-            @Override
-            public boolean refusesUnknownMoves() {
-                return false;
-            }
-        }),
-        ACKNOWLEDGED_ALONE_WHILE_FLIPPING(new TransferRules() {
-            @Override
-            public boolean mayAcknowledgeAlone(boolean flipping) {
-                return true;
-            }
-        }),
+        NO_PROXY,
+        ACKNOWLEDGED_BEFORE_THE_RECEIVER_HAS_IT,
+        NO_COMPARISON_AFTER_SYNC,
+        FLIPPING_FORGOTTEN_BY_A_RESTART,
+        UNKNOWN_MOVE_NOT_REFUSED,
+        ACKNOWLEDGED_ALONE_WHILE_FLIPPING,
         /** Rarely matters, since a purge is short. */
-        PURGE_GOES_ON(new TransferRules() {
-            @Override
-            public boolean purgeGivesWay() {
-                return false;
-            }
-        });
-
-        private final TransferRules rules;
-
-        Mutant(TransferRules rules) {
-            this.rules = rules;
-        }
+        PURGE_GOES_ON
     }
 
     @Test
     void nothingIsLostAndNoStrictReadIsStale() {
         SortedMap<String, Integer> seen = new TreeMap<>();
         forEachSeed(Integer.getInteger("moves.seeds", 300), seed -> {
-            MoveWorld world = new MoveWorld(seed, new TransferRules());
+            MoveWorld world = new MoveWorld(seed);
             assertThat(world.run(STEPS)).isEmpty();
             world.seen().forEach((what, times) -> seen.merge(what, times, Integer::sum));
         });
@@ -95,7 +54,7 @@ class MoveLawTest {
     @Test
     @PlantedMistake
     void anOldOwnerThatLostItsDiskDoubtsAllItsMoves() {
-        LongFunction<MoveWorld> world = seed -> new MoveWorld(seed, new TransferRules()).losingAFlippingDisk();
+        LongFunction<MoveWorld> world = seed -> new MoveWorld(seed).losingAFlippingDisk();
         long found = CatchingSeeds.of(MoveLawTest.class)
                 .find(
                         "EMPTY_DISK_TRUSTED",
@@ -116,6 +75,7 @@ class MoveLawTest {
         CatchingSeeds.of(MoveLawTest.class)
                 .find(
                         mutant.name(),
-                        seed -> !new MoveWorld(seed, mutant.rules).run(STEPS).isEmpty());
+                        seed -> !Planted.with(mutant, () -> new MoveWorld(seed).run(STEPS))
+                                .isEmpty());
     }
 }

@@ -22,7 +22,6 @@ import dev.quorate.core.peer.Heartbeat;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Member;
@@ -128,7 +127,7 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
     private final List<String> staleReads = new ArrayList<>();
     private final SortedMap<String, Integer> seen = new TreeMap<>();
 
-    MoveWorld(long seed, TransferRules transferRules) {
+    MoveWorld(long seed) {
         super(seed);
         this.random = new SplittableRandom(seed * 7919 + 13);
         this.slowRegister = pick(0, 0.8, 0.95, 0.99);
@@ -148,7 +147,7 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
             strictlyAcknowledged.put(key, new TreeSet<>());
             acknowledged.put(key, new TreeSet<>());
         }
-        members.forEach(member -> add(new Node(member.id(), transferRules)));
+        members.forEach(member -> add(new Node(member.id())));
         // The owners start on empty disks, and answer reads once they have compared the slot.
         pass(Duration.ofMillis(100));
         nodes().forEach(node -> Check.state(
@@ -562,8 +561,8 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
     final class Node extends CoreNode {
         private boolean forgetful;
 
-        Node(NodeId id, TransferRules rules) {
-            super(MoveWorld.this, id, committed(), rules);
+        Node(NodeId id) {
+            super(MoveWorld.this, id, committed());
         }
 
         @Override

@@ -3,6 +3,8 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -16,7 +18,6 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
@@ -29,7 +30,6 @@ import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.core.version.CausalContext;
-import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
@@ -268,21 +268,16 @@ class TransferTest {
     }
 
     @Test
+    @WithMistakes
     void recordsWithHintsAreNotPurgedWithTheSlot() {
-        assertThat(deliveredAfterAPurge(new TransferRules())).isEqualTo("v");
+        assertThat(deliveredAfterAPurge()).isEqualTo("v");
         // MoveLawTest does not find this mistake, since there is always a second copy.
-        assertThat(deliveredAfterAPurge(new TransferRules() {
-                    @Override
-                    public boolean mayPurge(StoredRecord record) {
-                        return true;
-                    }
-                }))
-                .isEmpty();
+        assertThat(Planted.with("M9", this::deliveredAfterAPurge)).isEmpty();
     }
 
     /** A write that the third owner missed, for which the receiver keeps a hint; then the move is cancelled. */
-    private String deliveredAfterAPurge(TransferRules rules) {
-        cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN, AntiEntropyConfig.disabled(), rules);
+    private String deliveredAfterAPurge() {
+        cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN, AntiEntropyConfig.disabled());
         node(third).disconnect();
         put("k", "v");
         assertThat(records(to)).isEqualTo(1);

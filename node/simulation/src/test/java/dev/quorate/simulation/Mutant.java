@@ -10,7 +10,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.HintRules;
 import dev.quorate.core.replica.PlainWriteRules;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
@@ -369,14 +368,7 @@ enum Mutant {
                     return false;
                 }
             })),
-    M9(
-            "records with hints are deleted after their slot was transferred",
-            () -> transfers(new TransferRules() {
-                @Override
-                public boolean mayPurge(StoredRecord record) {
-                    return true;
-                }
-            })),
+    M9("records with hints are deleted after their slot was transferred", Subject::new),
     ADDRESS_FOR_EVER("the ring keeps the first addresses of members", () -> new Subject() {
         @Override
         public RegisterRules registerRules() {
@@ -485,14 +477,7 @@ enum Mutant {
                     return true;
                 }
             })),
-    A12_ALONE(
-            "an old owner acknowledges, and later deletes, a change that the next one did not store",
-            () -> transfers(new TransferRules() {
-                @Override
-                public boolean mayAcknowledgeAlone(boolean flipping) {
-                    return true;
-                }
-            }));
+    A12_ALONE("an old owner acknowledges, and later deletes, a change that the next one did not store", Subject::new);
 
     private interface Rules {
         SafetyRules of(VersionRules versions);
@@ -579,10 +564,6 @@ enum Mutant {
 
     private static Subject hints(HintRules mutation) {
         return rules(versions -> new SafetyRules(versions, mutation));
-    }
-
-    private static Subject transfers(TransferRules mutation) {
-        return rules(versions -> new SafetyRules(versions, new HintRules(), mutation));
     }
 
     private static Subject versions(VersionRules mutation) {

@@ -3,12 +3,15 @@ package dev.quorate.simulation;
 import static dev.quorate.simulation.CatchingSeeds.MOST_SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,7 @@ class MutantsTest {
     @EnumSource
     @EnabledIfSystemProperty(named = "mutants.starts", matches = "[1-9][0-9]*")
     @Tag("full")
+    @WithMistakes
     void isCaughtFromWhereverTheSeedsBegin(Mutant mutant) {
         int starts = Integer.getInteger("mutants.starts", 1);
         List<Long> seedsToCatch = new ArrayList<>();
@@ -66,7 +70,8 @@ class MutantsTest {
     }
 
     private static RunReport run(Mutant mutant, long seed) {
-        return Simulation.run(mutant.plan(seed), mutant.subject());
+        Supplier<RunReport> run = () -> Simulation.run(mutant.plan(seed), mutant.subject());
+        return mutant == Mutant.M9 || mutant == Mutant.A12_ALONE ? Planted.with(mutant, run) : run.get();
     }
 
     /** If a mistake stops the service, this does not show that the checker finds its effect on data. */

@@ -33,8 +33,7 @@ public final class Founder {
     public record Draft(Bytes charter, String objection) {}
 
     /** What all founders of a node have in common. */
-    public record Surroundings(
-            List<String> addresses, SeedTransport seeds, EventLoop loop, RandomSource random, FoundingRules rules) {}
+    public record Surroundings(List<String> addresses, SeedTransport seeds, EventLoop loop, RandomSource random) {}
 
     private final Surroundings around;
     private final Charters charters;
@@ -65,7 +64,9 @@ public final class Founder {
                 .max(Comparator.comparing(SeedVotes::accepted))
                 .orElseThrow()
                 .charter();
-        if (found.length() == 0 || !around.rules.completesWhatItFinds()) {
+        // A charter that a seed has accepted may be in use, so a founder completes it and draws none of its own
+        // (rules.md F2).
+        if (found.length() == 0) {
             Draft draft = charters.draw(founders(promises));
             if (draft.charter.length() == 0) {
                 done.accept(new FoundingOutcome.NotFounded(draft.objection));
@@ -122,7 +123,9 @@ public final class Founder {
                     Math.max(highestRound, reply.votes().promised().round()));
             List<SeedReply.Voted> agreed =
                     voted.stream().filter(reply -> agrees.test(reply.votes())).toList();
-            int needed = around.rules.needed(replies.size());
+            // All seeds must agree. A majority is too few, since seeds that lost their disks look like new ones
+            // (rules.md F3).
+            int needed = replies.size();
             if (agreed.size() >= needed) {
                 then.accept(agreed);
             } else if (voted.size() >= needed && ballots < MOST_BALLOTS) {

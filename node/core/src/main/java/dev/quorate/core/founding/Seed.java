@@ -22,18 +22,16 @@ public final class Seed {
     private final Newcomer self;
     private final Consumer<SeedVotes> disk;
     private final Clock clock;
-    private final FoundingRules rules;
     // By peer address: a node that lost its disk while it waited asks under a new uuid.
     private final SortedMap<String, Asker> waiting = new TreeMap<>();
     private SeedVotes votes;
 
     /** @param disk returns when the votes are durable, or throws. It may block, since the node has nothing else to do yet */
-    public Seed(Newcomer self, SeedVotes stored, Consumer<SeedVotes> disk, Clock clock, FoundingRules rules) {
+    public Seed(Newcomer self, SeedVotes stored, Consumer<SeedVotes> disk, Clock clock) {
         this.self = self;
         this.votes = stored;
         this.disk = disk;
         this.clock = clock;
-        this.rules = rules;
     }
 
     /** A node has asked to be admitted. */
@@ -53,17 +51,16 @@ public final class Seed {
     public SeedReply.Voted promise(FoundingBallot ballot) {
         if (ballot.compareTo(votes.promised()) > 0) {
             SeedVotes next = new SeedVotes(ballot, votes.accepted(), votes.charter());
-            if (rules.storesPromises()) {
-                disk.accept(next);
-            }
+            // A seed that forgot its promise in a restart could help to found two clusters (rules.md F4).
+            disk.accept(next);
             votes = next;
         }
         return reply();
     }
 
-    /** Accepts the charter, unless it has promised a later attempt. */
+    /** Accepts the charter, unless it has promised a later attempt (rules.md F1). */
     public SeedReply.Voted accept(FoundingBallot ballot, Bytes charter) {
-        if (ballot.compareTo(votes.promised()) >= 0 || !rules.keepsPromises()) {
+        if (ballot.compareTo(votes.promised()) >= 0) {
             SeedVotes next = new SeedVotes(ballot, ballot, charter);
             disk.accept(next);
             votes = next;

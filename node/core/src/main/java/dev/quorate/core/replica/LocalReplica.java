@@ -103,7 +103,7 @@ public final class LocalReplica {
                 - keyspace.smallestQuorum(node.ring().state().growth())
                 + 1;
         this.recovering = new RecoveringSlots(node, whole, range, fenceSize, rebuild.fence(), recovers);
-        this.moving = new MovingSlots(node, rules.transfers());
+        this.moving = new MovingSlots(node);
         this.ownership = new Ownership(node, range, keyspace, moving);
         this.work = new WorkMeter(node.ring(), node.metrics());
         this.clockMark = new HybridClockMark(hybridClock, node.storage());

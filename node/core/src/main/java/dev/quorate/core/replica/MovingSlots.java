@@ -28,16 +28,14 @@ public final class MovingSlots {
     public static final int VOIDED = -1;
 
     private final NodeContext node;
-    private final TransferRules rules;
     private final SortedMap<Integer, MoveAttempt> markers = new TreeMap<>();
     private final SortedMap<Integer, Long> heardAtNanos = new TreeMap<>();
     private final SortedMap<Integer, ReadProxy> proxies = new TreeMap<>();
     private final SortedMap<Integer, Leftover> leftovers = new TreeMap<>();
     private final Metrics.Counter unknown;
 
-    MovingSlots(NodeContext node, TransferRules rules) {
+    MovingSlots(NodeContext node) {
         this.node = node;
-        this.rules = rules;
         this.unknown = node.metrics().counter("transfers_unknown_total", "Requests refused: unknown transfer");
     }
 
@@ -67,9 +65,6 @@ public final class MovingSlots {
 
     /** Whether this attempt of the move has this node as its receiver: it is under way, or ended with this node as the owner. */
     boolean admits(int slot, MoveAttempt attempt) {
-        if (!rules.refusesUnknownMoves()) {
-            return true;
-        }
         boolean admits = attempt.equals(markers.get(slot))
                 && (node.ring().state().isUnderWay(slot, attempt.moveId(), attempt.attempt())
                         || node.table().owns(node.self(), slot));

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public class SafetyRules {
     private final VersionRules versions;
     private final HintRules hints;
-    private final TransferRules transfers;
     private final ConsensusRules consensus = new ConsensusRules();
     private final LimpingRules limping = new LimpingRules();
     private final ChangeRules changes = new ChangeRules();
@@ -46,13 +45,8 @@ public class SafetyRules {
     }
 
     public SafetyRules(VersionRules versions, HintRules hints) {
-        this(versions, hints, new TransferRules());
-    }
-
-    public SafetyRules(VersionRules versions, HintRules hints, TransferRules transfers) {
         this.versions = versions;
         this.hints = hints;
-        this.transfers = transfers;
     }
 
     public static SafetyRules production(Metrics metrics, Executor loopOfMetrics) {
@@ -73,10 +67,6 @@ public class SafetyRules {
     /** Whether an older copy of a disk answers no reads of a slot until it has completed an exchange with every other owner (rules.md A21). */
     public boolean oldCopiesRecover() {
         return true;
-    }
-
-    public TransferRules transfers() {
-        return transfers;
     }
 
     public HintRules hints() {

@@ -15,15 +15,17 @@ final class Demand {
     /** Keeps a sum that fits exactly from asking for one more node. */
     private static final double TOLERANCE = 0.001;
 
+    /** A node above this part of its capacity does what it can, not what it is asked. */
+    private static final double SATURATED = 0.9;
+
     record Known(ScalingMember member, Work work) {}
 
     private final ScalingSettings settings;
-    private final ScalingRules rules;
     private final List<Known> known = new ArrayList<>();
     private final double meanWeight;
     private final double downShare;
 
-    Demand(RingState ring, List<ScalingMember> members, ScalingRules rules) {
+    Demand(RingState ring, List<ScalingMember> members) {
         this.settings = ring.scaling();
         SlotTable table = ring.table();
         double downSlots = members.stream()
@@ -31,7 +33,6 @@ final class Demand {
                 .mapToInt(member -> table.slotsOf(member.id()))
                 .sum();
         this.downShare = downSlots / table.slots() / table.width();
-        this.rules = rules;
         for (ScalingMember member : members) {
             Work work = member.work();
             if (work != null && !member.isDown()) {
@@ -78,9 +79,11 @@ final class Demand {
         if (settings.capacity() == 0) {
             return 0;
         }
-        double asked =
-                rules.withStandIns(rules.asked((double) sum(rate), median(rate) / settings.capacity()), downShare);
-        return roundedUp(asked / (settings.targetPercent() / 100.0 * settings.capacity() * meanWeight));
+        double done = (double) sum(rate);
+        double asked = median(rate) / settings.capacity() > SATURATED ? 2 * done : done;
+        // New nodes cannot take the slots of nodes that are down, so the others do that work on top of their own.
+        double withStandIns = asked * (1 + downShare);
+        return roundedUp(withStandIns / (settings.targetPercent() / 100.0 * settings.capacity() * meanWeight));
     }
 
     int nodesForDisks() {

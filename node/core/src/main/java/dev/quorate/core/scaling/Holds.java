@@ -25,10 +25,10 @@ final class Holds {
         this.members = members;
     }
 
-    static List<Hold> of(RingState ring, List<ScalingMember> members, ScalingRules rules) {
+    static List<Hold> of(RingState ring, List<ScalingMember> members) {
         Holds holds = new Holds(ring, members);
         holds.byOperators();
-        holds.byFailures(rules);
+        holds.byFailures();
         return holds.found;
     }
 
@@ -61,7 +61,7 @@ final class Holds {
         }
     }
 
-    private void byFailures(ScalingRules rules) {
+    private void byFailures() {
         List<NodeId> down = ids(ScalingMember::isDown);
         if (lacksMajority(ring.voters(), down) || lacksMajority(ring.newVoters(), down)) {
             add(
@@ -74,10 +74,12 @@ final class Holds {
             add(HoldReason.WORK_UNKNOWN, true, "the load of " + Words.names(silent) + " is not known yet");
         }
         if (!down.isEmpty()) {
+            // Joins wait only for a while: a node that dies at midnight must not leave the morning's traffic to the
+            // night's nodes.
             Duration wait = ring.scaling().downWait();
             boolean lately = members.stream()
                     .map(ScalingMember::downFor)
-                    .anyMatch(downFor -> downFor != null && rules.holdsJoins(downFor, wait));
+                    .anyMatch(downFor -> downFor != null && downFor.compareTo(wait) < 0);
             add(
                     HoldReason.NODE_DOWN,
                     lately,

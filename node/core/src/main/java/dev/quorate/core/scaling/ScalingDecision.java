@@ -15,6 +15,12 @@ public final class ScalingDecision {
     /** @param wanted the number of nodes that the rack should have now */
     public record RackTotal(String datacenter, String rack, int nodes, int wanted) {}
 
+    /** Fewer nodes than this part of the cluster are not worth a change. */
+    private static final int STEP_PART = 5;
+
+    /** At most this part of the cluster leaves at once, in case the clients were only cut off. */
+    private static final int LEAVING_PART = 4;
+
     private final RingState ring;
     private final ScalingSettings settings;
     private final long nowSeconds;
@@ -25,15 +31,15 @@ public final class ScalingDecision {
     private final int unhindered;
 
     /** @param members all that may own slots */
-    public ScalingDecision(RingState ring, List<ScalingMember> members, long unixSeconds, ScalingRules rules) {
+    public ScalingDecision(RingState ring, List<ScalingMember> members, long unixSeconds) {
         this.ring = ring;
         this.settings = ring.scaling();
         this.nowSeconds = unixSeconds;
         this.staying = members.stream().filter(ScalingMember::stays).toList();
-        this.demand = new Demand(ring, members, rules);
-        this.holds = new ArrayList<>(Holds.of(ring, members, rules));
+        this.demand = new Demand(ring, members);
+        this.holds = new ArrayList<>(Holds.of(ring, members));
         this.racks = new RackTotals(staying, ring.table().width());
-        this.unhindered = settings.isOn() && !staying.isEmpty() ? size(rules) : nodes();
+        this.unhindered = settings.isOn() && !staying.isEmpty() ? size() : nodes();
         if (unhindered > nodes() && holds.stream().noneMatch(Hold::holdsJoins)) {
             racks.growTo(unhindered);
         } else if (unhindered < nodes() && holds.isEmpty()) {
@@ -44,17 +50,20 @@ public final class ScalingDecision {
         }
     }
 
-    private int size(ScalingRules rules) {
+    private int size() {
         int lastingly = forLoad(Work::low);
         if (lastingly > nodes() && nodes() < settings.most()) {
-            return bounded(rules.grownTo(nodes(), lastingly));
+            // All needed nodes join in one plan, since several join faster than one.
+            int step = Math.floorDiv(nodes() + STEP_PART - 1, STEP_PART);
+            return bounded(Math.max(lastingly, nodes() + step));
         }
         if (bounded(0) > nodes() || !isSteady()) {
             return Math.max(nodes(), bounded(0));
         }
         int enough = enough();
-        boolean shrinks = enough < nodes() && (rules.shrinks(nodes(), enough) || nodes() > settings.most());
-        return shrinks ? rules.shrunkTo(nodes(), enough) : nodes();
+        boolean worthAChange = STEP_PART * (nodes() - enough) >= nodes();
+        boolean shrinks = enough < nodes() && (worthAChange || nodes() > settings.most());
+        return shrinks ? Math.max(enough, nodes() - Math.max(1, nodes() / LEAVING_PART)) : nodes();
     }
 
     private int forLoad(ToLongFunction<Work> rate) {

@@ -166,8 +166,9 @@ final class MoveSource {
         return phase == MovePhase.SYNC || phase.isUncertain() || isGone();
     }
 
+    /** From the moment in which the receiver may own the slot without this node's knowledge, only the receiver has all writes (rules.md A12). */
     boolean proxiesReads() {
-        return phase.isUncertain() && local.rules().transfers().proxiesReads();
+        return phase.isUncertain();
     }
 
     /** The greatest value if the move never had to begin again. */
@@ -231,12 +232,9 @@ final class MoveSource {
 
     private void sync() {
         enter(MovePhase.SYNC);
-        if (local.rules().transfers().comparesAfterSync()) {
-            // Only when every change is forwarded does the result of a comparison stay true.
-            copy(false, this::flip);
-        } else {
-            flip();
-        }
+        // Only a comparison finds the changes made before forwarding began, and only with forwarding does its result
+        // stay true.
+        copy(false, this::flip);
     }
 
     private void copy(boolean everyKey, Runnable then) {
@@ -281,10 +279,7 @@ final class MoveSource {
         heardAtNanos = node.clock().nanos();
         nextAtNanos = heardAtNanos + config.retry().toNanos();
         enter(MovePhase.MARKING);
-        if (!local.rules().transfers().persistsFlipping()) {
-            marked();
-            return;
-        }
+        // The mark comes first, so that a restarted node knows that the slot may have a new owner.
         int now = round;
         Watched.whenComplete(
                 node.storage().commit(new FlipMark(slot(), moveAttempt(), false).put()),
@@ -448,11 +443,7 @@ final class MoveSource {
         }
         counters.forwards().increment();
         Forward forward = new Forward(key, object, durable);
-        if (!local.rules().transfers().waitsForReceiver()) {
-            forward.over = true;
-            forward.send();
-            return durable;
-        }
+        // The change is acknowledged only when the receiver has stored it as well.
         forwards.add(forward);
         forward.send();
         return forward.both;
@@ -607,17 +598,12 @@ final class MoveSource {
 
         private void notTaken(boolean noMove, String why) {
             counters.forwardsFailed().increment();
-            boolean flipping = phase.isUncertain() || isGone();
-            if (local.rules().transfers().mayAcknowledgeAlone(flipping)) {
-                if (flipping) {
-                    forwards.remove(this);
-                    settle();
-                } else {
-                    // Availability comes first: until the receiver can be the owner, no client has to wait for it.
-                    setBack("the receiver did not store a change: " + why);
-                }
+            if (!phase.isUncertain() && !isGone()) {
+                // Availability comes first: until the receiver can be the owner, no client has to wait for it.
+                setBack("the receiver did not store a change: " + why);
                 return;
             }
+            // The receiver may own the slot, so this node must not acknowledge the change alone (rules.md A12).
             if (noMove && phase.isUncertain()) {
                 receiverLacksData();
             }

@@ -244,8 +244,6 @@ final class MoveTarget {
             if (known && moveAttempt.equals(marker) && local.ownership().owns(slot)) {
                 // The move has ended, which the old owner learns from the ring.
                 answer.accept(PeerReply.MoveBegun.INSTANCE);
-            } else if (known && !local.rules().transfers().refusesUnknownMoves()) {
-                answer.accept(PeerReply.MoveBegun.INSTANCE);
             } else {
                 local.moving().refusedUnknown();
                 local.whole().fetchRing(from, () -> {});
@@ -253,7 +251,7 @@ final class MoveTarget {
             }
             return;
         }
-        if (request.held() && local.rules().transfers().refusesUnknownMoves() && !moveAttempt.equals(marker)) {
+        if (request.held() && !moveAttempt.equals(marker)) {
             local.moving().refusedUnknown();
             refuse(answer, PeerReply.Refusal.NO_MOVE);
             return;

@@ -91,9 +91,7 @@ final class Purge {
 
     /** Deletes nothing from now on: the slot comes back. */
     void stop() {
-        if (local.rules().transfers().purgeGivesWay()) {
-            stopped = true;
-        }
+        stopped = true;
     }
 
     private void page(Storage.KeyRange range) {
@@ -148,7 +146,8 @@ final class Purge {
         if (stopped || !selected.test(hash, lookup)) {
             return;
         }
-        if (lookup instanceof Lookup.Found found && local.rules().transfers().mayPurge(found.record())) {
+        // A record with hints stays, since it may be the only copy of a write (rules.md A8).
+        if (lookup instanceof Lookup.Found found && found.record().hints().isEmpty()) {
             removedBytes += bytes;
             count(local.records().remove(hash, found.record()));
         } else if (lookup instanceof Lookup.Damaged) {

@@ -365,8 +365,7 @@ public final class Transfers implements ChangeForwarder {
             if (mine && known == null) {
                 MoveSource source = new MoveSource(local, config, antiEntropy, counters, move, this::sourceChanged);
                 sources.put(slot, source);
-                if (local.rules().transfers().persistsFlipping()
-                        && local.whole().mayHaveForgottenReports()) {
+                if (local.whole().mayHaveForgottenReports()) {
                     doubt(source);
                 }
             }
@@ -379,9 +378,7 @@ public final class Transfers implements ChangeForwarder {
      */
     private void doubtMoves(RingState ring) {
         followMoves(ring);
-        if (local.rules().transfers().persistsFlipping()) {
-            sources.values().forEach(this::doubt);
-        }
+        sources.values().forEach(this::doubt);
     }
 
     private void doubt(MoveSource source) {
@@ -604,10 +601,6 @@ public final class Transfers implements ChangeForwarder {
     /** A slot is received only when it is empty here: old data could bring back superseded values (rules.md A10). */
     private void clear(int slot, Runnable done) {
         Purge older = purges.get(slot);
-        if (older != null && !local.rules().transfers().purgeGivesWay()) {
-            done.run();
-            return;
-        }
         clearings.put(slot, done);
         if (older == null) {
             clearNow(slot);

@@ -4,6 +4,8 @@ import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.core.founding.FoundingWorld.newcomer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -11,18 +13,15 @@ import org.junit.jupiter.api.Test;
 
 /** However often and wherever {@code cluster init} is run, there is one cluster (rules.md F1 to F4). */
 class FoundingLawTest {
-    private final FoundingWorld calm = new FoundingWorld(1, new FoundingRules());
+    private final FoundingWorld calm = new FoundingWorld(1);
 
     @Test
     void thereIsNeverASecondClusterAndOneMoreAttemptGivesOne() {
-        forEachSeed(
-                10_000,
-                seed -> assertThat(afterFaults(seed, new FoundingRules()).everServed)
-                        .hasSize(1));
+        forEachSeed(10_000, seed -> assertThat(afterFaults(seed).everServed).hasSize(1));
     }
 
-    private static FoundingWorld afterFaults(long seed, FoundingRules rules) {
-        FoundingWorld world = new FoundingWorld(seed, rules);
+    private static FoundingWorld afterFaults(long seed) {
+        FoundingWorld world = new FoundingWorld(seed);
         world.misbehave();
         world.settle();
         world.nodes.get(0).init();
@@ -33,7 +32,7 @@ class FoundingLawTest {
     @Test
     void twoAttemptsAtOnceBothEndWithTheSameCluster() {
         forEachSeed(2_000, seed -> {
-            FoundingWorld world = new FoundingWorld(seed, new FoundingRules());
+            FoundingWorld world = new FoundingWorld(seed);
             world.nodes.get(0).init();
             world.nodes.get(1).init();
             world.settle();
@@ -79,49 +78,35 @@ class FoundingLawTest {
     }
 
     @Test
+    @WithMistakes
     void seedsThatBreakPromisesFoundTwoClusters() {
-        isCaught(new FoundingRules() {
-            @Override
-            public boolean keepsPromises() {
-                return false;
-            }
-        });
+        isCaught("F1_SEEDS_BREAK_PROMISES");
     }
 
     @Test
+    @WithMistakes
     void foundersThatIgnoreAcceptedChartersFoundTwoClusters() {
-        isCaught(new FoundingRules() {
-            @Override
-            public boolean completesWhatItFinds() {
-                return false;
-            }
-        });
+        isCaught("F2_ACCEPTED_CHARTERS_ARE_IGNORED");
     }
 
     @Test
+    @WithMistakes
     void aMajorityOfSeedsFoundsTwoClusters() {
-        isCaught(new FoundingRules() {
-            @Override
-            public int needed(int seeds) {
-                return seeds / 2 + 1;
-            }
-        });
+        isCaught("F3_A_MAJORITY_IS_ENOUGH");
     }
 
     @Test
     @Tag("full")
+    @WithMistakes
     void promisesThatAreNotOnDiskFoundTwoClusters() {
-        isCaught(new FoundingRules() {
-            @Override
-            public boolean storesPromises() {
-                return false;
-            }
-        });
+        isCaught("F4_PROMISES_ARE_NOT_STORED");
     }
 
-    private static void isCaught(FoundingRules mistake) {
-        assertThat(LongStream.rangeClosed(1, 200_000)
-                        .anyMatch(seed -> afterFaults(seed, mistake).everServed.size() > 1))
+    private static void isCaught(String mistake) {
+        assertThat(Planted.with(
+                        mistake,
+                        () -> LongStream.rangeClosed(1, 200_000)
+                                .anyMatch(seed -> afterFaults(seed).everServed.size() > 1)))
                 .as("a seed finds the mistake")
                 .isTrue();
     }

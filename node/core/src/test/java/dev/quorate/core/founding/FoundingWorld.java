@@ -44,11 +44,7 @@ final class FoundingWorld implements RandomSource, Clock {
 
         void crash() {
             seed = new Seed(
-                    newcomer(address + "-" + disks, address),
-                    stored,
-                    votes -> stored = votes,
-                    FoundingWorld.this,
-                    rules);
+                    newcomer(address + "-" + disks, address), stored, votes -> stored = votes, FoundingWorld.this);
         }
 
         void wipe() {
@@ -61,7 +57,7 @@ final class FoundingWorld implements RandomSource, Clock {
         void init() {
             Process process = new Process(this);
             new Founder(
-                            new Founder.Surroundings(ADDRESSES, process, process, FoundingWorld.this, rules),
+                            new Founder.Surroundings(ADDRESSES, process, process, FoundingWorld.this),
                             process,
                             outcomes::add)
                     .begin();
@@ -157,14 +153,12 @@ final class FoundingWorld implements RandomSource, Clock {
     long nanos;
 
     private final SplittableRandom random;
-    private final FoundingRules rules;
     private final List<Event> events = new ArrayList<>();
     private int charters;
     private int wipes;
 
-    FoundingWorld(long seed, FoundingRules rules) {
+    FoundingWorld(long seed) {
         this.random = new SplittableRandom(seed);
-        this.rules = rules;
         ADDRESSES.forEach(address -> nodes.add(new Node(address)));
         nodes.add(new Node("d:1"));
         nodes.add(new Node("e:1"));

@@ -292,6 +292,6 @@ final class ScalingDecisionTest {
                         work.get(entry.id().number()),
                         down.get(entry.id().number())))
                 .toList();
-        return new ScalingDecision(ring, members, NOW, new ScalingRules());
+        return new ScalingDecision(ring, members, NOW);
     }
 }

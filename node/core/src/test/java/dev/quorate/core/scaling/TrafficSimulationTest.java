@@ -3,6 +3,8 @@ package dev.quorate.core.scaling;
 import static dev.quorate.core.scaling.TrafficWeek.DAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.scaling.TrafficWeek.Outcome;
 import java.time.Duration;
@@ -48,16 +50,11 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @WithMistakes
     void aNodeThatStaysDownMustNotHoldJoinsForEver() {
-        Outcome outcome = run("joins wait for the dead", 1, TrafficSimulationTest::wave, week -> {
-            week.deaths = true;
-            week.rules = new ScalingRules() {
-                @Override
-                public boolean holdsJoins(Duration downFor, Duration wait) {
-                    return true;
-                }
-            };
-        });
+        Outcome outcome = Planted.with(
+                "JOINS_WAIT_FOR_EVER",
+                () -> run("joins wait for the dead", 1, TrafficSimulationTest::wave, week -> week.deaths = true));
         assertThat(outcome.lateMinutes()).isGreaterThan(120);
     }
 
@@ -71,37 +68,19 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @WithMistakes
     void theSlotsOfANodeThatIsDownNeedMoreNodes() {
-        Outcome outcome = run("no stand-ins", 1, TrafficSimulationTest::wave, week -> {
-            week.deaths = true;
-            week.rules = new ScalingRules() {
-                @Override
-                public double withStandIns(double asked, double downShare) {
-                    return asked;
-                }
-            };
-        });
+        Outcome outcome = Planted.with(
+                "NO_STAND_INS", () -> run("no stand-ins", 1, TrafficSimulationTest::wave, week -> week.deaths = true));
         assertThat(outcome.lateMinutes()).isGreaterThan(5);
     }
 
     @Test
+    @WithMistakes
     void stepsOfAFifthSaveChanges() {
         Outcome with = run("wave", 1, TrafficSimulationTest::wave, week -> {});
-        Outcome without = run(
-                "wave, node by node",
-                1,
-                TrafficSimulationTest::wave,
-                week -> week.rules = new ScalingRules() {
-                    @Override
-                    public int grownTo(int nodes, int needed) {
-                        return needed;
-                    }
-
-                    @Override
-                    public boolean shrinks(int nodes, int enough) {
-                        return true;
-                    }
-                });
+        Outcome without = Planted.with(
+                "NODE_BY_NODE", () -> run("wave, node by node", 1, TrafficSimulationTest::wave, week -> {}));
         assertThat(with.lateMinutes()).isZero();
         assertThat(with.changes()).isLessThan(0.8 * without.changes());
     }
@@ -120,36 +99,22 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @WithMistakes
     void aClusterWhoseClientsWereCutOffIsStillLargeEnough() {
         LongToDoubleFunction cutOff = second -> second >= 7200 && second < 14_400 ? 0 : 15;
         Outcome with = run("cut off", 1, cutOff, week -> {});
-        Outcome without = run(
-                "cut off, all leave",
-                1,
-                cutOff,
-                week -> week.rules = new ScalingRules() {
-                    @Override
-                    public int shrunkTo(int nodes, int enough) {
-                        return enough;
-                    }
-                });
+        Outcome without = Planted.with("ALL_LEAVE_AT_ONCE", () -> run("cut off, all leave", 1, cutOff, week -> {}));
         assertThat(with.lateMinutes()).isLessThan(1);
         assertThat(without.lateMinutes()).isGreaterThan(4);
     }
 
     @Test
+    @WithMistakes
     void saturatedNodesAskForTwiceTheirWork() {
         Outcome with = run("spike", 1, TrafficSimulationTest::spike, week -> {});
-        Outcome without = run(
-                "spike, work as done",
-                1,
-                TrafficSimulationTest::spike,
-                week -> week.rules = new ScalingRules() {
-                    @Override
-                    public double asked(double done, double medianUse) {
-                        return done;
-                    }
-                });
+        Outcome without = Planted.with(
+                "SATURATED_NODES_ASK_FOR_NO_MORE",
+                () -> run("spike, work as done", 1, TrafficSimulationTest::spike, week -> {}));
         assertThat(with.lateMinutes()).isLessThan(15).isLessThan(0.85 * without.lateMinutes());
     }
 

@@ -48,7 +48,6 @@ final class TrafficWeek implements Clock {
      */
     record Outcome(double lateMinutes, double cost, double changes, int mostNodes, int fewestNodes) {}
 
-    ScalingRules rules = new ScalingRules();
     ScalingSettings settings =
             new ScalingSettings(3, 60, CAPACITY, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0);
     /** Slots that a node gives or gets in a tick. */
@@ -175,7 +174,7 @@ final class TrafficWeek implements Clock {
                     histories.get(entry.id()).work(settings),
                     entry.id().equals(dead) ? Duration.ofSeconds(now - diedAt) : null));
         }
-        return new ScalingDecision(ring, members, now, rules);
+        return new ScalingDecision(ring, members, now);
     }
 
     private void act(ScalingDecision decision) {

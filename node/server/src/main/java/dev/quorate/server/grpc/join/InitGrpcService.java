@@ -2,7 +2,6 @@ package dev.quorate.server.grpc.join;
 
 import dev.quorate.core.founding.Founder;
 import dev.quorate.core.founding.FoundingOutcome;
-import dev.quorate.core.founding.FoundingRules;
 import dev.quorate.core.founding.SeedTransport;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
@@ -42,7 +41,7 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
             TransportSecurity security) {
         this.settings = settings;
         this.security = security;
-        this.surroundings = new Founder.Surroundings(seeds, calls, loop, new SystemRandom(), new FoundingRules());
+        this.surroundings = new Founder.Surroundings(seeds, calls, loop, new SystemRandom());
     }
 
     @Override

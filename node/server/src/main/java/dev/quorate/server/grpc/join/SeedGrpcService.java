@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.core.founding.FoundingRules;
 import dev.quorate.core.founding.Seed;
 import dev.quorate.core.founding.SeedVotes;
 import dev.quorate.core.model.Bytes;
@@ -40,12 +39,7 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
         Optional<String> token = Optional.of(self.getToken()).filter(text -> !text.isEmpty());
         this.check = new JoinCheck(self.getPeerAddress(), token, new SystemClock());
         SeedVotes stored = JoinedFile.VOTES.read(directory, JoinCodec::votes).orElse(SeedVotes.NONE);
-        this.seed = new Seed(
-                JoinCodec.newcomer(self),
-                stored,
-                votes -> store(directory, votes),
-                new SystemClock(),
-                new FoundingRules());
+        this.seed = new Seed(JoinCodec.newcomer(self), stored, votes -> store(directory, votes), new SystemClock());
     }
 
     private static void store(Path directory, SeedVotes votes) {
