@@ -6,12 +6,10 @@ import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Turns;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -28,6 +26,8 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
 
     /** Nodes are idle when they use at most a tenth of one core for this long. */
     private static final Duration IDLE_WINDOW = Duration.ofMillis(100);
+
+    private record Side(Contender store, Workload workload) {}
 
     /** Fills each store, and runs every workload on it. Contenders that share nodes on a JVM also share their warm-up. */
     void prepare(long keys, Duration warmUp) throws InterruptedException {
@@ -70,20 +70,23 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
 
     /** Adds to the turns of each contender, so that equal positions hold the same workload and round. */
     void measure(int rounds, Duration duration) throws InterruptedException {
-        List<Contender> order = new ArrayList<>(contenders);
-        Random random = new Random(1);
+        List<List<Side>> groups = workloads.stream()
+                .map(workload -> contenders.stream()
+                        .map(store -> new Side(store, workload))
+                        .toList())
+                .toList();
         signal(contenders, "-STOP");
-        for (int round = 1; round <= rounds; round++) {
-            progress.accept("round " + round + "/" + rounds);
-            for (Workload workload : workloads) {
-                Collections.shuffle(order, random);
-                long seed = random.nextLong();
-                for (Contender each : order) {
-                    each.turns().add(turn(each, workload, seed, duration));
-                }
-            }
-        }
+        new Turns(0, rounds, progress)
+                .takeInGroups(
+                        groups,
+                        (side, round) -> turn(side.store, side.workload, seed(side.workload, round), duration),
+                        (side, turn) -> side.store.turns().add(turn));
         signal(contenders, "-CONT");
+    }
+
+    /** The stores get the same sequences of keys as each other, and new ones for each workload and round. */
+    private long seed(Workload workload, int round) {
+        return (long) round * workloads.size() + workloads.indexOf(workload);
     }
 
     private Contender.Turn turn(Contender each, Workload workload, long seed, Duration duration)

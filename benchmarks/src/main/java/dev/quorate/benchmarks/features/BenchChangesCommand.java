@@ -17,6 +17,7 @@ import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Target.Operation;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.benchmarks.report.Spread;
@@ -83,6 +84,9 @@ public final class BenchChangesCommand extends OwnNodesCommand {
 
     private final AtomicLong nextKey = new AtomicLong();
 
+    /** The writer of one bucket, with its rounds. */
+    private record Side(Target target, List<Measurement> rounds) {}
+
     /** @param delays from the start of each put to its first event */
     private record Delivery(long puts, long events, Histogram delays) {}
 
@@ -99,14 +103,14 @@ public final class BenchChangesCommand extends OwnNodesCommand {
                 Loads.awaitAnswer(feed);
                 Loads.awaitAnswer(plain);
                 say("comparing the puts");
-                for (int round = 0; round < 2 * rounds; round++) {
-                    with.add(turn(cluster, feed));
-                    without.add(turn(cluster, plain));
-                }
+                new Turns(rounds, rounds, this::say)
+                        .take(
+                                List.of(new Side(feed, with), new Side(plain, without)),
+                                (side, round) -> turn(cluster, side.target),
+                                (side, measured) -> side.rounds.add(measured));
                 say("following the feed");
                 follow(cluster, feed);
-                return report(
-                        with.subList(rounds, 2 * rounds), without.subList(rounds, 2 * rounds), follow(cluster, feed));
+                return report(with, without, follow(cluster, feed));
             }
         }
     }

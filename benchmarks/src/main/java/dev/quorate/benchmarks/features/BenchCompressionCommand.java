@@ -14,6 +14,7 @@ import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -85,6 +87,8 @@ public final class BenchCompressionCommand extends OwnNodesCommand {
             description = "Rough figures in a short time: 10000 keys, one round of 1s, 2s of warm-up.")
     private boolean quick;
 
+    private record PutsAndGets(Measurement puts, Measurement gets) {}
+
     @Override
     protected ExitCode run() throws Exception {
         if (quick) {
@@ -132,14 +136,21 @@ public final class BenchCompressionCommand extends OwnNodesCommand {
             say("warming up: " + each.name());
             measure(running, each, Mix.half(), warmUp);
         }
-        for (int round = 1; round <= rounds; round++) {
-            for (CompressionFigures each : all) {
-                say("round " + round + "/" + rounds + ": " + each.name());
-                each.puts().add(measure(running, each, Mix.onlyPuts(), duration));
-                each.gets().add(measure(running, each, Mix.onlyGets(), duration));
-            }
-        }
+        List<List<CompressionFigures>> pairs = Stream.of(SampleValues.values())
+                .map(values ->
+                        all.stream().filter(each -> each.values() == values).toList())
+                .toList();
+        new Turns(0, rounds, this::say).takeInGroups(pairs, (each, round) -> turn(running, each), (each, turn) -> {
+            each.puts().add(turn.puts);
+            each.gets().add(turn.gets);
+        });
         return all;
+    }
+
+    private PutsAndGets turn(RunningCluster running, CompressionFigures each) throws InterruptedException {
+        say("measuring: " + each.name());
+        Measurement puts = measure(running, each, Mix.onlyPuts(), duration);
+        return new PutsAndGets(puts, measure(running, each, Mix.onlyGets(), duration));
     }
 
     private static String bucket(SampleValues values, boolean compressed) {

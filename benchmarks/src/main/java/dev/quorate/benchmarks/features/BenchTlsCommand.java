@@ -14,6 +14,7 @@ import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.load.UnaryTarget;
 import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
@@ -78,12 +79,16 @@ public final class BenchTlsCommand extends OwnNodesCommand {
     }
 
     private record Pair(String client, Side plaintext, Side tls) {
+        List<Side> sides() {
+            return List.of(plaintext, tls);
+        }
+
         Ratio ratio() {
             return Ratio.byTurns(tls.rounds, plaintext.rounds, Measurement::throughput);
         }
 
         long failed() {
-            return List.of(plaintext, tls).stream()
+            return sides().stream()
                     .flatMap(side -> side.rounds.stream())
                     .mapToLong(Measurement::failed)
                     .sum();
@@ -138,21 +143,16 @@ public final class BenchTlsCommand extends OwnNodesCommand {
     private void compare(List<Pair> pairs) throws InterruptedException {
         for (Pair pair : pairs) {
             say("warming up: " + pair.client);
-            for (Side side : List.of(pair.plaintext, pair.tls)) {
+            for (Side side : pair.sides()) {
                 Loads.awaitAnswer(side.target);
                 measure(side, warmUp);
             }
         }
-        for (int round = 1; round <= rounds; round++) {
-            say("round " + round + "/" + rounds);
-            for (Pair pair : pairs) {
-                // Each is first equally often, since a cluster still flushes after its turn.
-                for (Side side :
-                        round % 2 == 0 ? List.of(pair.tls, pair.plaintext) : List.of(pair.plaintext, pair.tls)) {
-                    side.rounds.add(measure(side, duration));
-                }
-            }
-        }
+        new Turns(0, rounds, this::say)
+                .takeInGroups(
+                        pairs.stream().map(Pair::sides).toList(),
+                        (side, round) -> measure(side, duration),
+                        (side, measured) -> side.rounds.add(measured));
     }
 
     private Measurement measure(Side side, Duration time) throws InterruptedException {

@@ -19,6 +19,7 @@ import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.load.WriteCall;
 import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
@@ -31,7 +32,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -150,21 +150,17 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     }
 
     private void takeTurns() throws InterruptedException {
-        List<TypeCase> order = new ArrayList<>(cases);
-        Random random = new Random(1);
-        for (int round = 1 - warmUp; round <= rounds; round++) {
-            say(round < 1 ? "warming up" : "round " + round + "/" + rounds);
-            // Nodes still flush after a turn of writes, which must not always fall on the same case.
-            Collections.shuffle(order, random);
-            for (TypeCase one : order) {
-                Load load = Loads.closed(
-                        one.target, inFlight, one.mix, KeyDistribution.uniform.over(one.keys), random.nextLong());
-                Measurement measured = Loads.measured(load, one.servers, SETTLE, duration);
-                if (round >= 1) {
-                    one.rounds.add(measured);
-                }
-            }
-        }
+        Random seeds = new Random(1);
+        new Turns(warmUp, rounds, this::say)
+                .take(
+                        cases,
+                        (one, round) -> measure(one, seeds.nextLong()),
+                        (one, measured) -> one.rounds.add(measured));
+    }
+
+    private Measurement measure(TypeCase one, long seed) throws InterruptedException {
+        Load load = Loads.closed(one.target, inFlight, one.mix, KeyDistribution.uniform.over(one.keys), seed);
+        return Loads.measured(load, one.servers, SETTLE, duration);
     }
 
     private ExitCode report(@Nullable String etcd) throws IOException, InterruptedException {

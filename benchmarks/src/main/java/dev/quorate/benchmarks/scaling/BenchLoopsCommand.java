@@ -16,6 +16,7 @@ import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.OpenLoop;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.load.UnaryTarget;
 import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.report.Spread;
@@ -124,22 +125,15 @@ public final class BenchLoopsCommand extends OwnNodesCommand {
     }
 
     private void measure(List<LoopTrial> trials) throws IOException, InterruptedException {
-        say("warming up");
-        for (int turn = 0; turn < warmUpRounds * trials.size(); turn++) {
-            trials.get(turn % trials.size()).turn();
-        }
+        // The warm-up is apart, because the counters of the nodes must not include it.
+        takeTurns(new Turns(warmUpRounds, 0, this::say), trials);
         List<NodeMetrics> metricsBefore = new ArrayList<>();
         List<ThreadTimes> timesBefore = new ArrayList<>();
         for (LoopTrial trial : trials) {
             metricsBefore.add(trial.cluster.metrics());
             timesBefore.add(ThreadTimes.of(trial.cluster.processes()));
         }
-        for (int round = 1; round <= rounds; round++) {
-            say("round " + round + "/" + rounds);
-            for (LoopTrial trial : trials) {
-                trial.turns.add(trial.turn());
-            }
-        }
+        takeTurns(new Turns(0, rounds, this::say), trials);
         for (int i = 0; i < trials.size(); i++) {
             LoopTrial trial = trials.get(i);
             ThreadTimes used = ThreadTimes.of(trial.cluster.processes()).plus(timesBefore.get(i), -1);
@@ -151,6 +145,10 @@ public final class BenchLoopsCommand extends OwnNodesCommand {
         for (LoopTrial trial : trials) {
             trial.waitedShare = trial.loops == 1 ? 0 : waitedAtHalfLoad(trial);
         }
+    }
+
+    private static void takeTurns(Turns turns, List<LoopTrial> trials) throws InterruptedException {
+        turns.take(trials, (trial, round) -> trial.turn(), (trial, measured) -> trial.turns.add(measured));
     }
 
     /**

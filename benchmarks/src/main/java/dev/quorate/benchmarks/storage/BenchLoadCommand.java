@@ -17,6 +17,7 @@ import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.report.Text.Markdown;
 import dev.quorate.benchmarks.storage.StorageNode.Until;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -81,6 +82,9 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private final JsonObject json = document();
     private final StringBuilder text = new StringBuilder();
 
+    /** The node of one build, with the tenths that it has taken. */
+    private record Side(StorageNode node, List<Measurement> tenths) {}
+
     @Override
     protected ExitCode run() throws Exception {
         require(keys >= PARTS, "--keys must be at least " + PARTS + ", not " + keys);
@@ -143,10 +147,12 @@ public final class BenchLoadCommand extends OwnNodesCommand {
             }
             List<Measurement> ourTenths = new ArrayList<>();
             List<Measurement> theirTenths = new ArrayList<>();
-            for (int part = 0; part < PARTS; part++) {
-                ourTenths.add(putPart(ours, part, Until.SETTLED));
-                theirTenths.add(putPart(theirs, part, Until.SETTLED));
-            }
+            // Each round writes one tenth of the keys, and putPart reports the progress.
+            new Turns(0, PARTS, line -> {})
+                    .take(
+                            List.of(new Side(ours, ourTenths), new Side(theirs, theirTenths)),
+                            (side, round) -> putPart(side.node, round - 1, Until.SETTLED),
+                            (side, tenth) -> side.tenths.add(tenth));
             text.append("This build:\n\n");
             describe("ours", ours, ourTenths);
             text.append("\nThe other build:\n\n");

@@ -10,6 +10,7 @@ import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Ratio;
+import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -70,6 +72,15 @@ public final class BenchVersusCommand extends OwnNodesCommand {
             description = "How often to begin with new nodes. Default: ${DEFAULT-VALUE}.")
     private int starts = 1;
 
+    /** One case on the nodes of one build, with its rounds since they started. */
+    private record Side(SuiteCase what, SuiteTargets build, List<Measurement> rounds) {
+        Side(SuiteCase what, SuiteTargets build) {
+            this(what, build, new ArrayList<>());
+        }
+    }
+
+    private record Pair(Side ours, Side theirs) {}
+
     private record Turn(Measurement ours, Measurement theirs) {
         double ratio(ToDoubleFunction<Measurement> figure) {
             // A turn may fall into a pause, and count nothing.
@@ -108,26 +119,27 @@ public final class BenchVersusCommand extends OwnNodesCommand {
                         new SuiteTargets(theirOne, theirThree, value, options().timeout())) {
             ours.fill();
             theirs.fill();
-            for (int round = 1 - warmUpRounds; round <= rounds; round++) {
-                say("start " + start + "/" + starts + ", "
-                        + (round < 1 ? "warming up" : "round " + round + "/" + rounds));
-                for (Map.Entry<SuiteCase, List<Turn>> each : turns.entrySet()) {
-                    Turn turn = turn(each.getKey(), ours, theirs, round);
-                    if (round >= 1) {
-                        each.getValue().add(turn);
-                    }
-                }
-            }
+            compare(ours, theirs, "start " + start + "/" + starts + ", ");
         }
     }
 
-    /** Each build is first equally often, since a cluster still flushes after its turn. */
-    private static Turn turn(SuiteCase what, SuiteTargets ours, SuiteTargets theirs, int round)
-            throws InterruptedException {
-        boolean oursFirst = round % 2 == 0;
-        Measurement first = (oursFirst ? ours : theirs).measure(what, SETTLE, TURN, round);
-        Measurement second = (oursFirst ? theirs : ours).measure(what, SETTLE, TURN, round);
-        return oursFirst ? new Turn(first, second) : new Turn(second, first);
+    private void compare(SuiteTargets ours, SuiteTargets theirs, String progressPrefix) throws InterruptedException {
+        List<Pair> pairs = turns.keySet().stream()
+                .map(what -> new Pair(new Side(what, ours), new Side(what, theirs)))
+                .toList();
+        new Turns(warmUpRounds, rounds, line -> say(progressPrefix + line))
+                .takeInGroups(
+                        pairs.stream()
+                                .map(pair -> List.of(pair.theirs, pair.ours))
+                                .toList(),
+                        (side, round) -> side.build.measure(side.what, SETTLE, TURN, round),
+                        (side, measured) -> side.rounds.add(measured));
+        for (Pair pair : pairs) {
+            List<Turn> ofCase = Objects.requireNonNull(turns.get(pair.ours.what));
+            for (int round = 0; round < rounds; round++) {
+                ofCase.add(new Turn(pair.ours.rounds.get(round), pair.theirs.rounds.get(round)));
+            }
+        }
     }
 
     private static Ratio ratio(List<Turn> ofCase, ToDoubleFunction<Measurement> figure) {
