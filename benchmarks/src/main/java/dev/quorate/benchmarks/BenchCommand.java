@@ -73,7 +73,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures one load on a running cluster. */
+/** {@code kvctl bench}: measures one load on a running cluster, and lists all other measurements as subcommands. kvctl loads it by name. */
 @Command(
         name = "bench",
         description =

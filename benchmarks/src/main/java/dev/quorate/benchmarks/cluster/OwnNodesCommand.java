@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Set-up and report of all measurements that start nodes of their own. */
+/** The base of all commands that start nodes of their own. It has their common options, starts the clusters, and saves and prints the result. */
 public abstract class OwnNodesCommand extends KvctlCommand {
     protected static final int MOST_LOOPS = 15;
 

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Runs optional programs of the system. */
+/** Runs programs of the system that may be missing, such as du, and returns what they print. */
 public final class Programs {
     private Programs() {}
 

@@ -23,7 +23,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** One workload of {@link BenchCompareCommand} with Cassandra alone, and with unary calls beside the SDK. */
+/** Runs one workload of {@link BenchCompareCommand} against Cassandra alone, and measures unary calls beside the SDK. */
 @Command(
         name = "cassandra",
         description = "Compare three nodes with three of Cassandra at QUORUM.",

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** YCSB's mixes on three nodes of Quorate and three of each peer, by turns. */
+/** Runs YCSB's mixes on three nodes of Quorate and on three of each other store. They take turns, so that all meet the same machine. */
 @Command(
         name = "compare",
         description = "Compare three nodes with three each of Valkey, etcd and Cassandra, and draw a chart.",

@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** One load of a comparison between stores. */
+/** One load of a comparison between stores: a mix of reads and writes, and the choice of their keys. */
 record Workload(String name, Mix mix, KeyDistribution.Chooser keys) {
     /** The core workloads of YCSB that only read and overwrite single keys. */
     enum YcsbMix {

@@ -43,7 +43,10 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A bucket with a change feed and one without take short turns in one cluster. Then a consumer follows a steady load. */
+/**
+ * Measures the cost of a change feed: a bucket with one and a bucket without take short turns in one cluster. Then a consumer follows a steady load,
+ * which shows how soon a change arrives.
+ */
 @Command(
         name = "changes",
         description =

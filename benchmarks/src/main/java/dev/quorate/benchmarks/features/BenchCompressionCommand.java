@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the costs and savings of compression. */
+/** Measures the costs and savings of compression: the same values go into a bucket that compresses and one that does not. */
 @Command(
         name = "compression",
         description = "Compare buckets with and without compression.",

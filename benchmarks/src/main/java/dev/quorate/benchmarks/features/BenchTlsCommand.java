@@ -27,7 +27,10 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Two clusters take short turns, so that both meet the same machine. The one with TLS encrypts towards clients and between its nodes. */
+/**
+ * Measures the cost of TLS: a cluster with it and one without take short turns, so that both meet the same machine. The first encrypts towards
+ * clients and between its nodes.
+ */
 @Command(name = "tls", description = "Compare the throughput of three nodes with TLS and without.")
 public final class BenchTlsCommand extends OwnNodesCommand {
     private static final int NODES = 3;

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** All types are buckets of one cluster. They take short turns with each other and with etcd, so that all meet the same machine. */
+/**
+ * Compares the throughput of the bucket types, as buckets of one cluster. They take short turns with each other and with etcd, so that all meet the
+ * same machine.
+ */
 @Command(
         name = "types",
         description = "Compare the throughput of the bucket types on three nodes, and that of etcd.",

@@ -2,7 +2,7 @@ package dev.quorate.benchmarks.load;
 
 import java.util.random.RandomGenerator;
 
-/** How often each key is used. */
+/** Decides how often a load uses each key, since a few busy keys stress a store differently from evenly used ones. */
 public enum KeyDistribution {
     /** All keys equally often. */
     uniform,

@@ -1,6 +1,6 @@
 package dev.quorate.benchmarks.load;
 
-/** Operations being sent to a target until stopped. */
+/** Sends operations to a target until it is stopped, and records their outcomes. */
 public interface Load {
     void start();
 

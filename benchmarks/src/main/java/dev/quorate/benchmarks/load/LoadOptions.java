@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What is sent, how fast, and for how long. */
+/** The options that say what a load sends, how fast and for how long, and the limits that all commands check them against. */
 public final class LoadOptions {
     @Option(
             names = "--in-flight",

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Ways to put load on a target. */
+/** Builds and runs the usual loads: it fills a target with keys, waits until it answers, and measures a closed loop. */
 public final class Loads {
     private static final int LOADERS = 128;
 

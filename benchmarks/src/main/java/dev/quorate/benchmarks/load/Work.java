@@ -4,7 +4,7 @@ import dev.quorate.benchmarks.load.Target.Operation;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of one simulated user. Not shared between users. */
+/** Chooses the next operation and key of one simulated user. Not shared between users. */
 public interface Work {
     /** One operation on one key. */
     record Step(Operation operation, long key) {}

@@ -5,7 +5,7 @@ import static dev.quorate.benchmarks.report.Text.format;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Several rounds of one figure. */
+/** The median of one figure over several rounds, with the lowest and highest value, which show how much the rounds differ. */
 public record Spread(double lowest, double median, double highest) {
 
     public static Spread of(List<Double> rounds) {

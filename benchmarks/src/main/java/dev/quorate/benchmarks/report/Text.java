@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Figures as text, the same in every locale. */
+/** Formats figures and Markdown tables, the same in every locale. */
 public final class Text {
     private Text() {}
 

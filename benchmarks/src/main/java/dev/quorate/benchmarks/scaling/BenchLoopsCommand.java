@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Clusters that differ only in their number of event loops, by turns. */
+/** Shows what more event loops gain. Clusters that differ only in their number of loops take turns under load. */
 @Command(
         name = "loops",
         description = "Measure what several event loops cost and give, and compute what larger machines would do.",

@@ -8,7 +8,7 @@ import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.report.LogAxis;
 import java.util.List;
 
-/** The setting that varies; all others stay at the base point. */
+/** The setting that one curve of {@code bench curves} varies, while all others stay at the base point. */
 enum Curve {
     keys("keys"),
     inflight("operations in flight"),

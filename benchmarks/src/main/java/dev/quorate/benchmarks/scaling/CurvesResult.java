@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** The measurements so far: the source of table, picture and file. */
+/** Collects the measurements of {@code bench curves}. The table, the picture and the file all come from it, so that they agree. */
 final class CurvesResult {
     private static final String READS_COLOUR = "#0969da";
     private static final String WRITES_COLOUR = "#bc4c00";

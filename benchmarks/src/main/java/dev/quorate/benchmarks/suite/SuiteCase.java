@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One cell of the suite's table. */
+/** One measurement of the suite: the servers and client, the mix of operations, the value size and the operations in flight. */
 record SuiteCase(Subject subject, Mix mix, int valueSize, int inFlight) {
 
     /** The servers under load, and the kind of client. */

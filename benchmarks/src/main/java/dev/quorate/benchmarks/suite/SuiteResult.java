@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** The source of both the table and the file, so that they agree. */
+/** Collects the rounds of the suite's cases, each with the echo measured before it. The table and the file both come from it, so that they agree. */
 final class SuiteResult {
     private final int rounds;
     private final Map<SuiteCase, List<Round>> measured = new LinkedHashMap<>();
