@@ -1,13 +1,14 @@
 """A shop with login, a cart and logout. Any worker process can serve any request, because the sessions are in Quorate."""
 
 import os
+import re
 
 import quorate
 from flask import Flask, abort, redirect, render_template, request
 from werkzeug import Response
 from werkzeug.exceptions import HTTPException
 
-from sessions import SessionId, Sessions
+from sessions import Sessions
 
 COOKIE = "session"
 
@@ -20,7 +21,8 @@ def connect() -> quorate.Client:
 
 
 app = Flask(__name__)
-sessions = Sessions(connect().bucket("default", quorate.json_codec()))
+client = connect()
+sessions = Sessions(client.bucket("sessions"), client.bucket("carts"))
 
 
 @app.get("/")
@@ -34,19 +36,23 @@ def login() -> Response:
     user = field("user")  # a real application checks a password here
     if former := session_of_request():
         sessions.end(former)
-    return to_cart(sessions.start(user))
+    response = redirect("/", 303)
+    response.set_cookie(COOKIE, sessions.start(user), httponly=True, samesite="Lax", secure=request.is_secure)
+    return response
 
 
 @app.post("/add")
 def add_item() -> Response:
     session, _ = require_login()
-    return to_cart(sessions.save_cart(session, [*sessions.cart(session), field("item")]))
+    sessions.add_item(session, field("item"))
+    return redirect("/", 303)
 
 
 @app.post("/empty")
 def empty_cart() -> Response:
     session, _ = require_login()
-    return to_cart(sessions.save_cart(session, []))
+    sessions.empty_cart(session)
+    return redirect("/", 303)
 
 
 @app.post("/logout")
@@ -66,22 +72,21 @@ def ask_for_login(_: HTTPException) -> tuple[str, int]:
 @app.errorhandler(quorate.QuorateError)
 def store_failed(error: quorate.QuorateError) -> tuple[str, int]:
     app.logger.error("%s %s: %s", request.method, request.path, error)
-    if error.reason == "CONFLICT":
-        problem, status = "Two requests changed the cart at the same time. Empty it to go on.", 409
-    elif error.reason == "VALUE_TOO_LARGE":
+    if error.reason in ("VALUE_TOO_LARGE", "TOO_MANY_SIBLINGS"):  # the second stands for a full set
         problem, status = "That is too much to store. Nothing was changed.", 413
-    elif error.retryable:
+    elif error.retryable or error.outcome_unknown:
         problem, status = "The store is unavailable, and your request may not have taken effect. Try again.", 503
     else:
         problem, status = "The store refused the request. The server's log has the reason.", 500
     return render_template("page.html", problem=problem), status
 
 
-def session_of_request() -> SessionId | None:
-    return SessionId.parse(request.cookies.get(COOKIE, ""))
+def session_of_request() -> str | None:
+    cookie = request.cookies.get(COOKIE, "")
+    return cookie if re.fullmatch("[0-9a-f]{32}", cookie) else None
 
 
-def require_login() -> tuple[SessionId, str]:
+def require_login() -> tuple[str, str]:
     session = session_of_request()
     if session is None or (user := sessions.user(session)) is None:
         abort(401)
@@ -90,9 +95,3 @@ def require_login() -> tuple[SessionId, str]:
 
 def field(name: str) -> str:
     return request.form.get(name, "").strip() or abort(400, f"The field '{name}' is empty.")
-
-
-def to_cart(session: SessionId) -> Response:
-    response = redirect("/", 303)
-    response.set_cookie(COOKIE, str(session), httponly=True, samesite="Lax", secure=request.is_secure)
-    return response

@@ -1,93 +1,108 @@
-"""Failures at the worst moment, which killing a real node produces only by chance."""
+"""Concurrent requests and failures at the worst moment, which a real cluster produces only by chance."""
 
 import unittest
-from typing import Any
+from collections.abc import Callable
 from unittest.mock import patch
 
 import quorate
 
 import app
-from sessions import MAX_TRIES, Sessions
+from sessions import Sessions
 
 
-class CrashingBucket(quorate.Bucket[Any]):
-    """Its next `crashes` writes reach only the disk of a node that dies. Their values return as siblings at its restart."""
+class FakeBucket(quorate.Bucket[str]):
+    """Serves the calls of the types latest and set from memory. `before_write` runs once, just before the next write."""
 
     def __init__(self) -> None:
-        self.crashes = 0
-        self.siblings: dict[str, list[object]] = {}
-        self.stranded: list[tuple[str, list[object]]] = []
+        self.keys: dict[str, set[str]] = {}
+        self.before_write: Callable[[], object] | None = None
 
-    def get(self, key: str, **options: object) -> object:
-        values = self.siblings.get(key, [])
-        if len(values) > 1:
-            raise quorate.QuorateError("CONFLICT", "the key has siblings")
-        return values[0] if values else None
+    def get(self, key: str, **options: object) -> str | None:
+        return next(iter(self.members(key)), None)
 
-    def put(self, key: str, value: object, **options: object) -> None:
-        self.write(key, [value])
+    def members(self, key: str, **options: object) -> list[str]:
+        return sorted(self.keys.get(key, ()))
+
+    def put(self, key: str, value: str, **options: object) -> None:
+        self.write(key, lambda _: {value})
 
     def delete(self, key: str, **options: object) -> None:
-        self.write(key, [])
+        self.write(key, lambda _: set())
 
-    def write(self, key: str, values: list[object]) -> None:
-        if self.crashes:
-            self.crashes -= 1
-            self.stranded.append((key, values))
-            error = quorate.QuorateError("CONNECTION_LOST", "the node has died")
-            error.outcome_unknown = True
-            raise error
-        self.siblings[key] = values
+    def add(self, key: str, *items: str, **options: object) -> None:
+        self.write(key, lambda held: held.union(items))
 
-    def restart(self) -> None:
-        for key, values in self.stranded:
-            self.siblings.setdefault(key, []).extend(values)
+    def remove(self, key: str, *items: str, **options: object) -> None:
+        self.write(key, lambda held: held.difference(items))
+
+    def write(self, key: str, change: Callable[[set[str]], set[str]]) -> None:
+        action, self.before_write = self.before_write, None
+        if action:
+            action()
+        self.keys[key] = change(self.keys.get(key, set()))
+
+    def fail_next_write(self, reason: str) -> None:
+        def fail() -> None:
+            raise quorate.QuorateError(reason, "the test has failed this write")
+
+        self.before_write = fail
 
 
-class UnknownOutcomeTest(unittest.TestCase):
+class ShopTest(unittest.TestCase):
     def setUp(self) -> None:
-        self.bucket = CrashingBucket()
-        self.enterContext(patch.object(app, "sessions", Sessions(self.bucket)))
+        self.logins, self.carts = FakeBucket(), FakeBucket()
+        self.enterContext(patch.object(app, "sessions", Sessions(self.logins, self.carts)))
         self.browser = app.app.test_client()
+        self.post("/login", user="alice")
+        self.session = self.browser.get_cookie(app.COOKIE).value
 
-    def post(self, path: str, crashes: int = 0, **form: str) -> int:
-        self.bucket.crashes = crashes
+    def post(self, path: str, **form: str) -> int:
         return self.browser.post(path, data=form).status_code
 
-    def cookie(self) -> str:
-        cookie = self.browser.get_cookie(app.COOKIE)
-        assert cookie is not None
-        return cookie.value
+    def post_in_other_tab(self, path: str, **form: str) -> None:
+        tab = app.app.test_client()
+        tab.set_cookie(app.COOKIE, self.session)
+        self.assertEqual(tab.post(path, data=form).status_code, 303)
 
-    def test_a_write_that_returns_makes_no_conflict(self) -> None:
-        self.post("/login", crashes=1, user="alice")
-        self.post("/add", crashes=2, item="book")
-        self.post("/add", item="pen")
-        self.bucket.restart()
+    def status_with_cookie(self, cookie: str) -> int:
+        self.browser.set_cookie(app.COOKIE, cookie)
+        return self.browser.get("/").status_code
+
+    def test_two_tabs_that_add_at_once_keep_both_items(self) -> None:
+        self.carts.before_write = lambda: self.post_in_other_tab("/add", item="pen")
+        self.post("/add", item="book")
         self.assertIn("<ul><li>book</li><li>pen</li></ul>", self.browser.get("/").text)
 
-    def test_a_write_that_returns_does_not_undo_a_logout(self) -> None:
-        self.post("/login", crashes=1, user="alice")
-        first = self.cookie()
-        self.post("/add", crashes=1, item="book")
-        second = self.cookie()
-        self.assertEqual(self.post("/logout", crashes=1), 303)
-        self.bucket.restart()
-        for cookie in first, second:
-            self.browser.set_cookie(app.COOKIE, cookie)
-            self.assertEqual(self.browser.get("/").status_code, 401)
+    def test_emptying_keeps_an_item_that_is_added_meanwhile(self) -> None:
+        self.post("/add", item="book")
+        self.carts.before_write = lambda: self.post_in_other_tab("/add", item="pen")
+        self.post("/empty")
+        self.assertIn("<ul><li>pen</li></ul>", self.browser.get("/").text)
+
+    def test_a_slow_request_does_not_undo_a_logout(self) -> None:
+        self.carts.before_write = lambda: self.post_in_other_tab("/logout")
+        self.assertEqual(self.post("/add", item="book"), 303)
+        self.assertEqual(self.status_with_cookie(self.session), 401)
 
     def test_a_failed_logout_says_so_and_can_be_repeated(self) -> None:
-        self.post("/login", user="alice")
+        self.post("/add", item="book")
+        self.logins.fail_next_write("DEADLINE")
         with self.assertLogs(app.app.logger):
-            self.assertEqual(self.post("/logout", crashes=MAX_TRIES), 503)
+            self.assertEqual(self.post("/logout"), 503)
         self.assertEqual(self.post("/logout"), 303)
-        self.assertFalse(any(self.bucket.siblings.values()))
+        self.assertFalse(any([*self.logins.keys.values(), *self.carts.keys.values()]))
 
-    def test_a_conflict_is_shown_and_emptying_the_cart_ends_it(self) -> None:
-        self.post("/login", user="alice")
-        self.bucket.siblings[f"cart/{self.cookie()}"] = [["book"], ["pen"]]
+    def test_a_logout_ends_the_session_even_if_the_cart_stays(self) -> None:
+        self.carts.fail_next_write("DEADLINE")
         with self.assertLogs(app.app.logger):
-            self.assertEqual(self.browser.get("/").status_code, 409)
-        self.post("/empty")
-        self.assertIn("<ul></ul>", self.browser.get("/").text)
+            self.assertEqual(self.post("/logout"), 503)
+        self.assertEqual(self.status_with_cookie(self.session), 401)
+
+    def test_a_full_cart_refuses_the_item(self) -> None:
+        self.carts.fail_next_write("TOO_MANY_SIBLINGS")
+        with self.assertLogs(app.app.logger):
+            self.assertEqual(self.post("/add", item="book"), 413)
+
+    def test_a_cookie_cannot_name_other_keys_of_the_bucket(self) -> None:
+        self.logins.put("other", "bob")
+        self.assertEqual(self.status_with_cookie("other"), 401)

@@ -3,6 +3,7 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
@@ -63,9 +64,12 @@ final class SessionsExampleIT {
     }
 
     @Test
-    void everyLogoutEndsItsSessionAndNoPageSeesAConflict() throws Exception {
+    void everyLogoutEndsItsSessionAndNoCartLosesAnItem() throws Exception {
         try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));
                 SessionsShop shop = new SessionsShop(example(), cluster)) {
+            // A worker connects at its first request.
+            cluster.administer("bucket", "create", "sessions", "--type", "latest");
+            cluster.administer("bucket", "create", "carts", "--type", "set");
             try {
                 List<Shopper> sessions = shopThroughACrash(cluster, shop);
 
@@ -79,10 +83,10 @@ final class SessionsExampleIT {
                         .count();
                 assertThat(shared).as("sessions that several workers changed").isGreaterThan(sessions.size() / 2);
                 System.out.printf(
-                        "SessionsExampleIT: %d sessions, %d changed by several workers, %d carts moved after an unknown outcome%n",
+                        "SessionsExampleIT: %d sessions, %d changed by several workers, %d adds repeated%n",
                         sessions.size(),
                         shared,
-                        sessions.stream().filter(Shopper::cartMoved).count());
+                        sessions.stream().mapToInt(Shopper::repeatedAdds).sum());
             } catch (Exception | AssertionError failure) {
                 throw new AssertionError(failure + "\nThe log of the shop:\n" + shop.log(), failure);
             }
@@ -110,12 +114,12 @@ final class SessionsExampleIT {
                 ReadOptions.DEFAULT.withConsistency(Consistency.ALL).withTimeout(Duration.ofSeconds(30));
         try (QuorateClient client = cluster.client()) {
             for (Shopper session : sessions) {
-                client.bucket("default")
-                        .multiGet(session.keys(), allOwners)
-                        .forEach((key, outcome) -> assertThat(
-                                        outcome.orElseThrow().siblings())
-                                .as(key)
-                                .isEmpty());
+                assertThat(client.bucket("sessions")
+                                .get(session.key(), allOwners)
+                                .siblings())
+                        .as("the login %s", session.key())
+                        .isEmpty();
+                session.assertIsTheCart(client.bucket("carts", Codec.utf8()).items(session.key(), allOwners));
             }
         }
     }

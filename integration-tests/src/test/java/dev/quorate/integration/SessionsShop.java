@@ -19,7 +19,7 @@ final class SessionsShop implements AutoCloseable {
     static final int WORKERS = 4;
 
     private static final Pattern LISTENING = Pattern.compile("Listening at: (http://\\S+) ");
-    private static final Pattern CHANGE = Pattern.compile("<(\\d+)> POST session=(\\w+)\\.");
+    private static final Pattern CHANGE = Pattern.compile("<(\\d+)> POST session=([0-9a-f]{32})");
 
     private final Path log;
     private final Path accessLog;
@@ -40,10 +40,12 @@ final class SessionsShop implements AutoCloseable {
                         "--no-control-socket",
                         "--access-logfile=" + accessLog,
                         "--access-logformat=%(p)s %(m)s %({cookie}i)s",
-                        "app:app")
+                        "--pythonpath=" + Sdk.REPOSITORY.toAbsolutePath().resolve("integration-tests/src/test/python"),
+                        "watched_shop:app")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
+        builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         builder.environment().put("KVCTL_ENDPOINTS", cluster.seeds());
         builder.environment()
                 .put("KVCTL_CA", cluster.operator().publicAuthority().toString());

@@ -9,21 +9,21 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 
 /** One session in the {@link SessionsShop}, which checks every page that it gets. Used by one thread at a time. */
 final class Shopper {
     private static final int FULL_CART = 10;
+    private static final Pattern ITEM = Pattern.compile("<li>(.*?)</li>");
 
     private final HttpClient http;
     private final URI shop;
     private final String name;
-    private final List<String> cart = new ArrayList<>();
-    private final Set<String> allCookies = new LinkedHashSet<>();
+    private final Set<String> cart = new HashSet<>();
+    private final Set<String> addedRepeatedly = new HashSet<>();
     private String cookie = "";
     private int itemsAdded;
 
@@ -34,67 +34,72 @@ final class Shopper {
     }
 
     void logIn() throws IOException, InterruptedException {
-        keepCookie(post("/login", "user=" + name));
+        HttpResponse<String> response = post("/login", "user=" + name);
+        cookie = HttpCookie.parse(response.headers().firstValue("Set-Cookie").orElseThrow())
+                .get(0)
+                .getValue();
     }
 
     void changeCart() throws IOException, InterruptedException {
         if (cart.size() == FULL_CART) {
-            keepCookie(post("/empty", ""));
+            post("/empty", "");
             cart.clear();
         } else {
             String item = "item" + itemsAdded++;
-            keepCookie(post("/add", "item=" + item));
+            HttpResponse<String> response = post("/add", "item=" + item);
+            if (response.headers().firstValue("Repeated").orElseThrow().equals("true")) {
+                addedRepeatedly.add(item);
+            }
             cart.add(item);
         }
-        assertThat(send(request("/", cookie), 200).body())
-                .contains(
-                        "<h1>Cart of " + name + "</h1>",
-                        cart.stream()
-                                .map(item -> "<li>" + item + "</li>")
-                                .collect(Collectors.joining("", "<ul>", "</ul>")));
+        String page = send(request("/"), 200).body();
+        assertThat(page).contains("<h1>Cart of " + name + "</h1>");
+        assertIsTheCart(ITEM.matcher(page).results().map(item -> item.group(1)).toList());
+    }
+
+    /**
+     * An add that the SDK has repeated may have left a second copy on the killed node, which no removal could see. Only such an item may show after
+     * its removal.
+     */
+    void assertIsTheCart(List<String> items) {
+        assertThat(items)
+                .as("the cart of %s, with repeated adds of %s", name, addedRepeatedly)
+                .filteredOn(item -> cart.contains(item) || !addedRepeatedly.contains(item))
+                .containsExactlyInAnyOrderElementsOf(cart);
     }
 
     void logOut() throws IOException, InterruptedException {
         post("/logout", "");
+        cart.clear();
         assertLoggedOut();
     }
 
-    /** Sends each cookie that the session ever had, although a browser would have dropped them. */
+    /** Sends the cookie, although a browser would have dropped it. */
     void assertLoggedOut() throws IOException, InterruptedException {
-        for (String former : allCookies) {
-            send(request("/", former), 401);
-        }
+        send(request("/"), 401);
     }
 
-    /** Of the login and the last cart. */
-    List<String> keys() {
-        return List.of("login/" + cookie.substring(0, cookie.indexOf('.')), "cart/" + cookie);
+    /** Of the login and of the cart, in their buckets. */
+    String key() {
+        return cookie;
     }
 
-    /** Whether a put with an unknown outcome made the shop use another key. */
-    boolean cartMoved() {
-        return allCookies.size() > 1;
-    }
-
-    private void keepCookie(HttpResponse<String> response) {
-        cookie = HttpCookie.parse(response.headers().firstValue("Set-Cookie").orElseThrow())
-                .get(0)
-                .getValue();
-        allCookies.add(cookie);
+    int repeatedAdds() {
+        return addedRepeatedly.size();
     }
 
     private HttpResponse<String> post(String path, String form) throws IOException, InterruptedException {
         return send(
-                request(path, cookie)
+                request(path)
                         .header("Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.ofString(form)),
                 303);
     }
 
-    private HttpRequest.Builder request(String path, String session) {
+    private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(shop.resolve(path))
                 .timeout(Duration.ofMinutes(1))
-                .header("Cookie", "session=" + session);
+                .header("Cookie", "session=" + cookie);
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request, int status)
