@@ -72,10 +72,11 @@ class DocsTest {
 
     @Test
     void everyRuleThatTheCodeCitesExists() throws IOException {
-        List<String> rules = new ArrayList<>();
+        List<String> rules = DocumentedRule.allIn(ROOT.resolve("docs/internals")).stream()
+                .map(DocumentedRule::number)
+                .toList();
         List<String> mentioned = new ArrayList<>();
         for (Path page : files(ROOT.resolve("docs/internals"), ".md")) {
-            rules.addAll(found("(?m)^(?:###|-) ([A-Z][0-9]+)\\. ", page));
             mentioned.addAll(found("\\b(A[0-9]+)\\b", page));
         }
         assertThat(rules).doesNotHaveDuplicates().containsAll(mentioned);
@@ -115,13 +116,13 @@ class DocsTest {
         return files;
     }
 
-    /** As GitHub makes them from headings. */
     private static Set<String> anchors(Path page) throws IOException {
-        return found("(?m)^#+ (.*)$", page).stream()
-                .map(heading -> heading.toLowerCase(Locale.ROOT)
-                        .replaceAll("[^\\w\\- ]", "")
-                        .replace(' ', '-'))
-                .collect(Collectors.toSet());
+        return found("(?m)^#+ (.*)$", page).stream().map(DocsTest::anchor).collect(Collectors.toSet());
+    }
+
+    /** As GitHub makes it. */
+    static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-');
     }
 
     private static List<String> found(String pattern, Path file) throws IOException {
