@@ -1,4 +1,24 @@
-/** Replication to linked clusters: sends marked keys, receives records, and compares hash trees for what the marks missed. */
+/**
+ * Replication to linked clusters: sends marked keys, receives records, and compares hash trees for what the marks
+ * missed.
+ *
+ * <p>A write reaches a linked cluster in these steps (docs/internals/links.md):
+ *
+ * <ol>
+ *   <li>{@code LinkMarks.commitMarked} stores a mark in the same batch as the write. {@code Outbox} queues the marked
+ *       key, and {@code MarkWalk} finds the marks that are only on disk.
+ *   <li>{@code LinkSender} reads the key's present record, and sends it over a {@code ClusterStream} to any node of the
+ *       other cluster. A {@code SendWindow} limits how many records are under way.
+ *   <li>That node's {@code LinkGateway} passes the record to an owner, whose {@code LinkReceiver} answers when W owners
+ *       have synced it. Then {@code Outbox.arrived} drops the mark.
+ *   <li>{@code Comparisons} regularly starts a {@code ComparisonRun}, which marks the keys whose marks were lost.
+ * </ol>
+ *
+ * <p>The greeting of a linked cluster brings a {@code ClusterCatalog} of its buckets and users. {@code BucketIds} uses
+ * it to give a new bucket the same id in both clusters, and {@code SkippedBucket} says why a bucket is not carried.
+ * {@code UserFollower} proposes the other cluster's users for this ring. {@code ProtectionGap} lists what the status
+ * and the live page warn of.
+ */
 @NullMarked
 package dev.quorate.core.link;
 

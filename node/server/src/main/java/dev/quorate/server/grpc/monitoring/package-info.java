@@ -1,4 +1,9 @@
-/** What operators see of a running cluster: the load and problems of its nodes, hot keys, and slow requests. */
+/**
+ * What operators see of a running cluster: the load and problems of its nodes, hot keys, and slow requests.
+ *
+ * <p>When an operator opens the live page or runs {@code kvctl top}, {@code ClusterPoll} asks each member for its
+ * {@code NodeReport}, whose rates come from {@code LoadMeter}. {@code Overview} combines the reports with the ring.
+ */
 @NullMarked
 package dev.quorate.server.grpc.monitoring;
 
