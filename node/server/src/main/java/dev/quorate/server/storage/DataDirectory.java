@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Prepares the directory of a storage, and the file system under it. */
+/** Creates the data directory, checks that this process may use it, and turns off copy-on-write, under which even an overwrite needs free space. */
 public final class DataDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final long PATIENCE_SECONDS = 10;

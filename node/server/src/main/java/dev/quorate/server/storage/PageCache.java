@@ -8,7 +8,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How much of LMDB's file the system could keep in memory. From any thread but the loop. */
+/**
+ * Estimates how much data the page cache of the system can hold, which decides where reads run and whether the system reads ahead. It reads files, so do
+ * not call it on an event loop.
+ */
 public final class PageCache {
     private static final Logger LOG = LoggerFactory.getLogger(PageCache.class);
     private static final Path LINUX_MEMORY = Path.of("/proc/meminfo");

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the storage looks like at this moment, for operators.
+ * The present figures of the storage, as the status of a node shows them.
  *
  * @param appendedLsn of the newest batch applied
  * @param syncedLsn up to which the log is on the disk

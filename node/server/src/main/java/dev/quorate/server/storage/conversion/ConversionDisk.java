@@ -4,7 +4,7 @@ import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.FileHoles;
 import java.io.IOException;
 
-/** What the conversion needs to know of the file system. Any thread may call. */
+/** The free space of the file system, and whether it can punch holes, which decide the next step of a {@link Conversion}. Any thread may call. */
 public interface ConversionDisk {
     /** Slow, because it tries it out. */
     boolean punchesHoles() throws IOException;

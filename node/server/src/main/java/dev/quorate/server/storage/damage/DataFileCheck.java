@@ -28,8 +28,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads {@code data.mdb} before LMDB does, which trusts every page, and sorts its damage by what it costs (rules.md R9). The catalog, the facts and
- * {@link Table#META} exist nowhere else. The other tables follow from the records. The free list and the {@link SetAsidePages} hold nothing.
+ * Checks {@code data.mdb} before LMDB opens it, because LMDB trusts every page. Damage in the catalog, the facts or {@link Table#META} is beyond repair,
+ * since they exist nowhere else. The other tables can be rebuilt from the records, and the free list and the {@link SetAsidePages} hold no data
+ * (rules.md R9).
  */
 final class DataFileCheck {
     /** An ordinary start reads no larger table in full, so that it stays short. */

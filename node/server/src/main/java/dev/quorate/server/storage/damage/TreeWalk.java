@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one tree of {@code data.mdb} in the order of its keys, and checks all that LMDB takes for granted. For one thread and one walk. */
+/**
+ * Reads one B-tree of {@code data.mdb} in the order of its keys, without LMDB. It checks the structure of each page, which LMDB assumes to be sound. For
+ * one thread and one walk.
+ */
 final class TreeWalk {
     /** LMDB's limit. */
     private static final int MOST_LEVELS = 32;

@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Pages for which the system gives an error in place of bytes: those on a bad sector, and those beyond the end of a shortened file. */
+/** Explains and replaces the pages of a file for which the system returns an error: those on a bad sector, and those beyond the end of a shortened file. */
 public final class UnreadablePages {
     private static final int PAGE_BYTES = 4 << 10;
     private static final int CHUNK_BYTES = 1 << 20;

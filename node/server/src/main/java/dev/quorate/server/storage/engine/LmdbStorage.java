@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The real storage of a node, as one event loop uses it. A write goes to the active memory table and to the commit log, whose sync acknowledges it; full or old memory
- * tables are frozen and flushed to LMDB behind the log's back. A read looks in the memory tables, newest first, and then in LMDB.
+ * The storage of a node, as one event loop uses it. A write goes to the active memory table and to the commit log, whose sync acknowledges it. Full or
+ * old memory tables are frozen, and flushed to LMDB in the background. A read looks in the memory tables, newest first, and then in LMDB.
  *
  * <p>Further loops have memory tables of their own, and share the rest ({@link SharedStorage}). They must write different keys: a loop sees
  * another one's writes only once they are flushed. The storage of the first loop opens and closes all.

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where LMDB is read. On the loop, while its file fits in memory: handing a read of about a microsecond to another thread costs more than the
- * read. In a pool, once page faults would stop the loop.
+ * Decides on which thread the stored data is read. While it fits in memory, the event loop reads it, because handing a read of about a microsecond to
+ * another thread costs more than the read. Otherwise a {@link ReadPool} does, since page faults would stall the loop.
  */
 final class Reads {
     private static final Logger LOG = LoggerFactory.getLogger(Reads.class);

@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The memory tables of all loops for one checkpoint, as one run and one transaction (rules.md R2). */
+/**
+ * Writes the frozen memory tables of all event loops for one checkpoint. Their records become one run, and one transaction stores the run's entry in the
+ * manifest, the other tables and the checkpoint. So a crash leaves all of a flush or none of it (rules.md R2).
+ */
 record RunFlush(List<MemoryTable> frozen, long checkpoint) {
     /** The storage format that these tables raise the node to; 0 if they do not. */
     static int levelIn(List<MemoryTable> frozen) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One page of a scan from what LMDB has and what the memory tables know better. */
+/** Builds one page of a scan by merging the entries on disk with the memory tables, whose newer values and deletions take precedence. */
 final class ScanMerge {
     /** Skipping is cheap, and has a budget of its own: a slot of a small bucket should take one page, however full the memory tables are. */
     private static final int MOST_SKIPPED_BYTES = 512 << 10;

@@ -7,7 +7,10 @@ import java.nio.ByteOrder;
 import java.util.Map;
 import org.lmdbjava.Txn;
 
-/** The numbers that the storage keeps about itself, in the database {@code storage} of the main environment. */
+/**
+ * The numbers that the storage keeps about itself, such as its format and its checkpoint. They are in the database {@code storage} of the main
+ * environment, so they change in the same transaction as the data.
+ */
 public enum Fact {
     FORMAT("format", Fact.FIRST_FORMAT),
     CHECKPOINT("checkpoint", 0),

@@ -8,8 +8,8 @@ import org.lmdbjava.Cursor;
 import org.lmdbjava.Txn;
 
 /**
- * Values in {@code data.mdb} that only take space. LMDB copies pages in order to change them, deletions included, and when the disk has none left,
- * it gets these. Callers hold the lock of the {@link LmdbTables}.
+ * Filler values in {@code data.mdb} that reserve pages for a full disk. LMDB copies a page in order to change it, so even a deletion needs free pages,
+ * and dropping a filler provides them. Callers hold the lock of the {@link LmdbTables}.
  */
 public final class SetAsidePages {
     /** The last keys of their table, and the only ones whose values have pages of their own. */

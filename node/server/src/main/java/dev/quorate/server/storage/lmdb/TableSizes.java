@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
-/** How the pages of {@code data.mdb} are used, as of the last commit and the last step of the conversion. Any thread may read the figures. */
+/**
+ * Counts the used, free and reserved pages of {@code data.mdb}, as of the last commit and the last step of the conversion. Any thread may read the
+ * figures, without a transaction.
+ */
 public final class TableSizes {
     /** Pages 0 and 1. */
     private static final int META_PAGES = 2;

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Cuts the log at one LSN for all event loops: each freezes exactly its batches up to there, and their tables are flushed together. So LMDB has one
- * checkpoint, and replay does not depend on the loops (rules.md C5). No loop waits for another. Any thread may call.
+ * Cuts the commit log at one log sequence number (LSN) for all event loops: each freezes exactly its batches up to there, and their memory tables are
+ * flushed together. So LMDB has one checkpoint, and a node can replay its log with any number of loops (rules.md C5). No loop waits for another. Any
+ * thread may call.
  */
 public final class Checkpoints {
     /** The storage of one loop. */

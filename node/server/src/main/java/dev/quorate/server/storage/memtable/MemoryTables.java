@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What LMDB does not hold yet: the active table, which takes writes, and at most two frozen ones, which wait for their flush. Flushed tables lend
- * their arrays to later ones. Of the loop; before it serves, of the thread that opens the storage.
+ * The memory tables of one event loop, with the writes that are not flushed yet: the active table, which takes writes, and at most two frozen ones,
+ * which wait for their flush. Later tables reuse the arrays of flushed ones. Confined to the loop, and before it serves, to the thread that opens the
+ * storage.
  */
 public final class MemoryTables {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryTables.class);

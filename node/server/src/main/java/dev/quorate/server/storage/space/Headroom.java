@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether there is room for more data, as of the last look. While the records are in one B-tree, the pages that it no longer uses are room
- * without any free disk. Runs cannot use such pages; their deletions need the room of the {@link SpareFile}, so no put is taken without it.
+ * Decides whether the disk has room for puts, as of the last measurement. While the records are in one B-tree, its free pages count as room. Runs cannot
+ * use such pages, and their deletions need the room of the {@link SpareFile}, so puts are refused while that file is missing.
  *
  * <p>A shortage ends only when there is a little more room than it began with, or puts would be taken and refused by turns.
  */

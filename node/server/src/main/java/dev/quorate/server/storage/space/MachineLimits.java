@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the machine gives to the runs.
+ * The limits of memory, open files and memory maps that the runs must fit into. The node warns when its data comes near one of them.
  *
  * @param cacheBytes memory that the page cache can use
  * @param openFiles the limit of the process; likewise {@code memoryMaps}

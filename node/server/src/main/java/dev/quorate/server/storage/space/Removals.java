@@ -9,7 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes that sweeps and purges have removed since a compaction last took them, by their place among the hashes. Not thread-safe. */
+/**
+ * Counts the bytes that sweeps and purges have removed since the last compaction, by range of hashes, so that the next one merges only where it frees
+ * space. Not thread-safe.
+ */
 final class Removals {
     private static final int DEPTH = 6;
 
