@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one address. A pipeline stream is kept open in both modes: its greeting says which node, boot and cluster answer, and nothing
- * is sent before that is known, so that a write never reaches another cluster and every write knows the boot that saw it. Confined to the
- * client's loop.
+ * The connection to one address: it opens, replaces and ends the streams, over which its {@link Dispatcher} sends the operations. A pipeline
+ * stream is kept open even if operations go as unary calls. Its greeting says which node, boot and cluster answer, and nothing is sent before
+ * that is known, so that a write never reaches another cluster and every write knows the boot that saw it. Confined to the client's loop.
  */
 public final class NodeConnection {
     /** Receives the connection's events; called on the loop. */
@@ -97,12 +98,7 @@ public final class NodeConnection {
     /** The node did not know it when it was last presented, so {@link #stream} is still in use. */
     private @Nullable Token refusedToken;
 
-    private final Outbox outbox = new Outbox();
-    private final Outstanding outstanding = new Outstanding();
-    private boolean flushScheduled;
-    private boolean backedUp;
-
-    private final NodeCost cost = new NodeCost(outbox, outstanding);
+    private final Dispatcher dispatcher;
     private final NodeLag lag;
     private long lastReceivedNanos;
 
@@ -118,6 +114,7 @@ public final class NodeConnection {
         mayCarryToken = settings.credentials().protects(address);
         var names = new NodeNameResolver.Provider(address, settings, answeringAddress);
         channel = Channels.builder(loop, nameLookups, settings, names).build();
+        dispatcher = new Dispatcher(this, loop, channel, settings.pipelined());
         loopStreams = new LoopStreams(
                 this,
                 (wanted, loops) -> Channels.builder(loop, nameLookups, settings, names)
@@ -157,16 +154,16 @@ public final class NodeConnection {
 
     /** Exchanges that are queued or unanswered here. */
     public int inFlight() {
-        return outbox.size() + outstanding.count();
+        return dispatcher.inFlight();
     }
 
     /** Whether operations wait in this client because the node reads them too slowly. */
     public boolean isBackedUp() {
-        return backedUp && !outbox.isEmpty();
+        return dispatcher.isBackedUp();
     }
 
     public NodeCost cost() {
-        return cost;
+        return dispatcher.cost();
     }
 
     public NodeLag lag() {
@@ -196,7 +193,7 @@ public final class NodeConnection {
     /** Called twice a second. */
     public void upkeep(long nowNanos) {
         loopStreams.retireIfIdle(nowNanos);
-        cost.upkeep(nowNanos);
+        cost().upkeep(nowNanos);
         if (watcher.isGateway(this)) {
             endStalledStreams(nowNanos);
         }
@@ -323,10 +320,10 @@ public final class NodeConnection {
         greeted.lag.greeted(message.getPings(), nowNanos);
         if (!sameProcess) {
             movedAtNanos = nowNanos;
-            cost.connected(nowNanos);
+            cost().connected(nowNanos);
             watcher.ready(this);
         }
-        scheduleFlush();
+        dispatcher.scheduleFlush();
     }
 
     /** The boot alone does not tell, because two nodes may have the same one. */
@@ -341,15 +338,14 @@ public final class NodeConnection {
             LOG.warn("{} {} keeps the stream of the earlier token for now: {}", node(), address, failure.text());
             refusedToken = ended.token;
         }
-        scheduleFlush();
+        dispatcher.scheduleFlush();
     }
 
     /** Takes the exchange until it calls back. Connects first when needed. */
     public void send(Exchange exchange) {
-        exchange.clearMarks();
-        outbox.add(exchange);
+        dispatcher.add(exchange);
         if (state == State.READY) {
-            scheduleFlush();
+            dispatcher.scheduleFlush();
         } else {
             connect();
         }
@@ -357,27 +353,12 @@ public final class NodeConnection {
 
     /** The exchange's time is over: it gets no callback, and an answer that comes later is dropped. */
     public void forget(Exchange exchange) {
-        Runnable cancel = exchange.cancel;
-        if (exchange.line != null) {
-            outbox.remove(exchange);
-        } else if (cancel != null) {
-            outstanding.callEnds();
-        } else if (exchange.id != 0) {
-            outstanding.release(exchange);
-        }
-        exchange.clearMarks();
-        if (cancel != null) {
-            cancel.run(); // last: a call that still waits for a connection is closed within, and must find itself
-            // forgotten
-        }
+        dispatcher.forget(exchange);
     }
 
     /** As {@link #forget}, of an exchange that took too long: what comes next goes to nodes that answer. */
     public void giveUp(Exchange exchange, long nowNanos) {
-        if (exchange.wasSent()) {
-            cost.waitedInVain(nowNanos - exchange.sentAtNanos);
-        }
-        forget(exchange);
+        dispatcher.giveUp(exchange, nowNanos);
     }
 
     /** Asks for the topology if it is newer than {@code knownEpoch}; works before the greeting. */
@@ -392,8 +373,7 @@ public final class NodeConnection {
     /** Drops everything without callbacks: the caller has ended its exchanges. */
     public void close() {
         state = State.CLOSED;
-        outbox.takeAll();
-        outstanding.clear();
+        dispatcher.clear();
         loopStreams.close();
         channel.shutdownNow();
     }
@@ -412,73 +392,20 @@ public final class NodeConnection {
         return Failures.beforeGreeting(status, trailers, node(), address);
     }
 
-    // Flushing when the loop has done everything else that is ready makes one message of all operations that
-    // arrived meanwhile: batches grow with the load and no call waits for a batch to fill.
-    private void scheduleFlush() {
-        if (!flushScheduled) {
-            flushScheduled = true;
-            loop.execute(this::flush);
-        }
-    }
-
-    private void flush() {
-        flushScheduled = false;
+    /** Whether operations may be sent now. After a change of the token, it opens the successor that they then wait for. */
+    boolean prepareToSend() {
         if (state != State.READY || stream == null) {
-            return;
+            return false;
         }
         if (stream.token != token() && refusedToken != token()) {
             presentToken();
         }
-        if (successor != null || stream == null || greeting == null) {
-            return;
-        }
-        long nowNanos = System.nanoTime();
-        if (settings.pipelined()) {
-            sendBatches(loopStreams.toUse(stream, greeting, nowNanos), nowNanos);
-            backedUp = !outbox.isEmpty();
-        } else {
-            for (Exchange next = outbox.next(nowNanos, nowNanos);
-                    next != null;
-                    next = outbox.next(nowNanos, nowNanos)) {
-                sendAsCall(next, nowNanos);
-            }
-        }
+        return successor == null && stream != null && greeting != null;
     }
 
-    /** Sends what gRPC takes now. A stream that takes no more holds the others up too, so the node's pace reaches the caller. */
-    private void sendBatches(PipelineStream[] byLoop, long nowNanos) {
-        long answeredByNanos = nowNanos + cost.safeLatencyNanos();
-        boolean ready = true;
-        for (PipelineStream each : byLoop) {
-            ready &= each.isReady();
-        }
-        while (ready) {
-            Exchange exchange = outbox.next(nowNanos, answeredByNanos);
-            if (exchange == null) {
-                break;
-            }
-            if (exchange.kind().isPage()) {
-                sendAsCall(exchange, nowNanos);
-                continue;
-            }
-            exchange.markSent(nowNanos, boot());
-            outstanding.occupySlot(exchange);
-            PipelineStream to = byLoop[LoopStreams.loopOf(exchange.position(), byLoop.length)];
-            if (to.add(exchange, nowNanos)) {
-                to.sendBatch();
-                ready = to.isReady();
-            }
-        }
-        for (PipelineStream each : byLoop) {
-            each.sendBatch();
-        }
-    }
-
-    /** @param exchange one that has left the outbox */
-    void sendAsCall(Exchange exchange, long nowNanos) {
-        exchange.markSent(nowNanos, boot());
-        outstanding.callBegins();
-        new UnaryCall(this, exchange).start(channel, nowNanos);
+    /** The stream for each event loop of the node. Call only after {@link #prepareToSend} has returned true. */
+    PipelineStream[] streamsByLoop(long nowNanos) {
+        return loopStreams.toUse(Objects.requireNonNull(stream), Objects.requireNonNull(greeting), nowNanos);
     }
 
     private void greeted(PipelineResponse.Greeting message) {
@@ -495,10 +422,10 @@ public final class NodeConnection {
             stream.lag.greeted(message.getPings(), lastReceivedNanos);
         }
         lastFailure = null;
-        cost.connected(lastReceivedNanos);
+        cost().connected(lastReceivedNanos);
         watcher.ready(this);
-        if (!outbox.isEmpty()) {
-            scheduleFlush();
+        if (dispatcher.hasUnsent()) {
+            dispatcher.scheduleFlush();
         }
     }
 
@@ -519,39 +446,12 @@ public final class NodeConnection {
                 one.cancel(failure.text());
             }
         }
-        List<Exchange> unsent = outbox.takeAll();
-        List<Exchange> sent = outstanding.takeOf(open::contains);
+        List<Exchange> unsent = dispatcher.takeUnsent();
+        List<Exchange> sent = dispatcher.takeSentOn(open::contains);
         loopStreams.retire();
         watcher.lost(this, failure);
-        boolean wrongCluster = failure.kind() == Failure.Kind.WRONG_CLUSTER;
-        fail(sent, failure, ended);
-        Failure notSent = wrongCluster
-                ? failure
-                : new Failure(
-                        Failure.Kind.NOT_CONNECTED,
-                        new Failure.Target(failure.node(), address, 0),
-                        failure.reason(),
-                        failure.text(),
-                        failure.details(),
-                        failure.retryAfterNanos(),
-                        failure.cause());
-        for (Exchange exchange : unsent) {
-            exchange.clearMarks();
-            exchange.failed(this, notSent);
-        }
-    }
-
-    private void fail(List<Exchange> sent, Failure failure, @Nullable PipelineStream ended) {
-        for (Exchange exchange : sent) {
-            long boot = exchange.sentAtBoot;
-            boolean notTaken = failure.kind() == Failure.Kind.ANSWERED && exchange.stream == ended;
-            exchange.clearMarks();
-            exchange.failed(
-                    this,
-                    notTaken
-                            ? failure
-                            : Failure.local(Failure.Kind.LOST, node(), address, boot, failure.text(), failure.cause()));
-        }
+        dispatcher.failSent(sent, failure, ended);
+        dispatcher.failUnsent(unsent, failure);
     }
 
     /** A call of its own was answered at that time: the node is there. */
@@ -562,16 +462,11 @@ public final class NodeConnection {
         }
     }
 
-    /** An operation that was a call of its own has come to its end. */
-    void callEnded() {
-        outstanding.callEnds();
-    }
-
     // Callbacks of a stream from before the present one come late, and are ignored.
 
     void streamReady(PipelineStream from) {
-        if ((stream == from || loopStreams.has(from)) && state == State.READY && !outbox.isEmpty()) {
-            scheduleFlush();
+        if ((stream == from || loopStreams.has(from)) && state == State.READY && dispatcher.hasUnsent()) {
+            dispatcher.scheduleFlush();
         }
     }
 
@@ -596,43 +491,13 @@ public final class NodeConnection {
         }
         long nowNanos = System.nanoTime();
         lastReceivedNanos = nowNanos;
-        cost.loadReported(message.getLoad());
+        cost().loadReported(message.getLoad());
         watcher.epochReported(this, message.getEpoch());
-        List<PipelineResponse.Outcome> outcomes = message.getOutcomesList();
-        for (int i = 0; i < outcomes.size() && isInUse(from); i++) {
-            PipelineResponse.Outcome outcome = outcomes.get(i);
-            Exchange exchange = outstanding.tenant(outcome.getId());
-            if (exchange != null) {
-                if (outcome.hasError()) {
-                    cost.failed(nowNanos - exchange.sentAtNanos, nowNanos);
-                } else {
-                    cost.served(nowNanos - exchange.sentAtNanos, nowNanos);
-                }
-                outstanding.release(exchange);
-                settle(exchange, outcome);
-            }
-        }
+        dispatcher.answered(from, message.getOutcomesList(), nowNanos);
     }
 
-    private boolean isInUse(PipelineStream one) {
+    boolean isInUse(PipelineStream one) {
         return one == stream || one == predecessor || loopStreams.has(one);
-    }
-
-    private void settle(Exchange exchange, PipelineResponse.Outcome outcome) {
-        long boot = exchange.sentAtBoot;
-        exchange.clearMarks();
-        switch (outcome.getOutcomeCase()) {
-            case GET -> exchange.got(this, outcome.getGet());
-            case PUT -> exchange.put(this, outcome.getPut());
-            case DELETE -> exchange.deleted(this, outcome.getDelete());
-            case INCREMENT -> exchange.incremented(this, outcome.getIncrement());
-            case UPDATE_SET -> exchange.setUpdated(this, outcome.getUpdateSet());
-            case ERROR -> exchange.failed(this, Failures.answered(outcome.getError(), node(), address, boot));
-            case OUTCOME_NOT_SET ->
-                exchange.failed(
-                        this,
-                        Failure.local(Failure.Kind.LOST, node(), address, boot, "an answer of an unknown kind", null));
-        }
     }
 
     void streamEnded(PipelineStream from, Status status, Metadata trailers) {
@@ -641,8 +506,11 @@ public final class NodeConnection {
         }
         if (loopStreams.has(from)) {
             loopStreams.ended(from, System.nanoTime());
-            fail(outstanding.takeOf(from::equals), Failures.ofStream(status, trailers, node(), address, boot()), from);
-            scheduleFlush();
+            dispatcher.failSent(
+                    dispatcher.takeSentOn(from::equals),
+                    Failures.ofStream(status, trailers, node(), address, boot()),
+                    from);
+            dispatcher.scheduleFlush();
         } else if (from == successor) {
             successorEnded(from, notConnected(status, trailers));
         } else if (from == predecessor && status.isOk()) {
@@ -650,7 +518,8 @@ public final class NodeConnection {
         } else if (from == predecessor && watcher.isGateway(this)) {
             // The present stream may lead to another node, which this failure says nothing about.
             predecessor = null;
-            fail(outstanding.takeOf(from::equals), Failures.ofStream(status, trailers, "", address, 0), from);
+            dispatcher.failSent(
+                    dispatcher.takeSentOn(from::equals), Failures.ofStream(status, trailers, "", address, 0), from);
         } else if (state == State.CONNECTING && from.token != token()) {
             state = State.IDLE;
             connect();

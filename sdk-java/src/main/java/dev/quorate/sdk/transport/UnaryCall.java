@@ -24,15 +24,17 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One operation as one gRPC call. */
+/** Sends one operation as a unary gRPC call: each page of a scan or a feed, and every operation if the client does not pipeline. */
 final class UnaryCall {
     private final NodeConnection connection;
+    private final Dispatcher dispatcher;
     private final Exchange exchange;
     private final long boot;
 
     /** @param exchange marked as sent */
-    UnaryCall(NodeConnection connection, Exchange exchange) {
+    UnaryCall(NodeConnection connection, Dispatcher dispatcher, Exchange exchange) {
         this.connection = connection;
+        this.dispatcher = dispatcher;
         this.exchange = exchange;
         this.boot = exchange.sentAtBoot;
     }
@@ -82,7 +84,7 @@ final class UnaryCall {
     }
 
     private void ended(Status status, Metadata trailers, @Nullable Object response) {
-        connection.callEnded();
+        dispatcher.callEnded();
         long nowNanos = System.nanoTime();
         // The time of a page would make the node look slow to gets and puts.
         boolean timed = !exchange.kind().isPage();
@@ -91,7 +93,7 @@ final class UnaryCall {
             if (failure.kind() == Failure.Kind.ANSWERED) {
                 connection.heard(nowNanos);
                 if (timed) {
-                    connection.cost().failed(nowNanos - exchange.sentAtNanos, nowNanos);
+                    dispatcher.cost().failed(nowNanos - exchange.sentAtNanos, nowNanos);
                 }
             }
             exchange.clearMarks();
@@ -100,7 +102,7 @@ final class UnaryCall {
         }
         connection.heard(nowNanos);
         if (timed) {
-            connection.cost().served(nowNanos - exchange.sentAtNanos, nowNanos);
+            dispatcher.cost().served(nowNanos - exchange.sentAtNanos, nowNanos);
         }
         exchange.clearMarks();
         switch (exchange.kind()) {

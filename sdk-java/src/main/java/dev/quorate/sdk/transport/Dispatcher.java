@@ -1,0 +1,241 @@
+package dev.quorate.sdk.transport;
+
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import io.grpc.Channel;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the operations of one {@link NodeConnection}: it queues them, sends them in batches or as unary calls, and passes each answer or failure to
+ * its {@link Exchange}. It reports their latencies to the {@link NodeCost}. The connection decides when it may send, and on which streams. Confined to
+ * the client's loop.
+ */
+final class Dispatcher {
+    private final NodeConnection connection;
+    private final ClientLoop loop;
+    private final Channel channel;
+    private final boolean pipelined;
+    private final Outbox outbox = new Outbox();
+    private final Outstanding outstanding = new Outstanding();
+    private final NodeCost cost = new NodeCost(outbox, outstanding);
+    private boolean flushScheduled;
+    private boolean backedUp;
+
+    Dispatcher(NodeConnection connection, ClientLoop loop, Channel channel, boolean pipelined) {
+        this.connection = connection;
+        this.loop = loop;
+        this.channel = channel;
+        this.pipelined = pipelined;
+    }
+
+    NodeCost cost() {
+        return cost;
+    }
+
+    int inFlight() {
+        return outbox.size() + outstanding.count();
+    }
+
+    boolean hasUnsent() {
+        return !outbox.isEmpty();
+    }
+
+    boolean isBackedUp() {
+        return backedUp && hasUnsent();
+    }
+
+    /** The exchange waits for the next flush. */
+    void add(Exchange exchange) {
+        exchange.clearMarks();
+        outbox.add(exchange);
+    }
+
+    void forget(Exchange exchange) {
+        Runnable cancel = exchange.cancel;
+        if (exchange.line != null) {
+            outbox.remove(exchange);
+        } else if (cancel != null) {
+            outstanding.callEnds();
+        } else if (exchange.id != 0) {
+            outstanding.release(exchange);
+        }
+        exchange.clearMarks();
+        if (cancel != null) {
+            // Last: a call that still waits for a connection is closed within, and must find itself forgotten.
+            cancel.run();
+        }
+    }
+
+    void giveUp(Exchange exchange, long nowNanos) {
+        if (exchange.wasSent()) {
+            cost.waitedInVain(nowNanos - exchange.sentAtNanos);
+        }
+        forget(exchange);
+    }
+
+    /** Drops all exchanges without callbacks. */
+    void clear() {
+        outbox.takeAll();
+        outstanding.clear();
+    }
+
+    // Flushing when the loop has done everything else that is ready makes one message of all operations that
+    // arrived meanwhile: batches grow with the load and no call waits for a batch to fill.
+    void scheduleFlush() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        if (!connection.prepareToSend()) {
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        if (pipelined) {
+            sendBatches(connection.streamsByLoop(nowNanos), nowNanos);
+            backedUp = hasUnsent();
+        } else {
+            for (Exchange next = outbox.next(nowNanos, nowNanos);
+                    next != null;
+                    next = outbox.next(nowNanos, nowNanos)) {
+                sendAsCall(next, nowNanos);
+            }
+        }
+    }
+
+    /** Sends what gRPC takes now. A stream that takes no more holds the others up too, so the node's pace reaches the caller. */
+    private void sendBatches(PipelineStream[] byLoop, long nowNanos) {
+        long answeredByNanos = nowNanos + cost.safeLatencyNanos();
+        boolean ready = true;
+        for (PipelineStream each : byLoop) {
+            ready &= each.isReady();
+        }
+        while (ready) {
+            Exchange exchange = outbox.next(nowNanos, answeredByNanos);
+            if (exchange == null) {
+                break;
+            }
+            if (exchange.kind().isPage()) {
+                sendAsCall(exchange, nowNanos);
+                continue;
+            }
+            exchange.markSent(nowNanos, connection.boot());
+            outstanding.occupySlot(exchange);
+            PipelineStream to = byLoop[LoopStreams.loopOf(exchange.position(), byLoop.length)];
+            if (to.add(exchange, nowNanos)) {
+                to.sendBatch();
+                ready = to.isReady();
+            }
+        }
+        for (PipelineStream each : byLoop) {
+            each.sendBatch();
+        }
+    }
+
+    /** @param exchange one that has left the outbox */
+    private void sendAsCall(Exchange exchange, long nowNanos) {
+        exchange.markSent(nowNanos, connection.boot());
+        outstanding.callBegins();
+        new UnaryCall(connection, this, exchange).start(channel, nowNanos);
+    }
+
+    /** An operation that was a unary call has come to its end. */
+    void callEnded() {
+        outstanding.callEnds();
+    }
+
+    /** Stops early if a callback ends the use of the stream. */
+    void answered(PipelineStream from, List<PipelineResponse.Outcome> outcomes, long nowNanos) {
+        for (int i = 0; i < outcomes.size() && connection.isInUse(from); i++) {
+            PipelineResponse.Outcome outcome = outcomes.get(i);
+            Exchange exchange = outstanding.tenant(outcome.getId());
+            if (exchange != null) {
+                if (outcome.hasError()) {
+                    cost.failed(nowNanos - exchange.sentAtNanos, nowNanos);
+                } else {
+                    cost.served(nowNanos - exchange.sentAtNanos, nowNanos);
+                }
+                outstanding.release(exchange);
+                settle(exchange, outcome);
+            }
+        }
+    }
+
+    private void settle(Exchange exchange, PipelineResponse.Outcome outcome) {
+        long boot = exchange.sentAtBoot;
+        exchange.clearMarks();
+        switch (outcome.getOutcomeCase()) {
+            case GET -> exchange.got(connection, outcome.getGet());
+            case PUT -> exchange.put(connection, outcome.getPut());
+            case DELETE -> exchange.deleted(connection, outcome.getDelete());
+            case INCREMENT -> exchange.incremented(connection, outcome.getIncrement());
+            case UPDATE_SET -> exchange.setUpdated(connection, outcome.getUpdateSet());
+            case ERROR ->
+                exchange.failed(
+                        connection,
+                        Failures.answered(outcome.getError(), connection.node(), connection.address(), boot));
+            case OUTCOME_NOT_SET ->
+                exchange.failed(
+                        connection,
+                        Failure.local(
+                                Failure.Kind.LOST,
+                                connection.node(),
+                                connection.address(),
+                                boot,
+                                "an answer of an unknown kind",
+                                null));
+        }
+    }
+
+    /** Removes the exchanges that wait. The caller passes them to {@link #failUnsent}. */
+    List<Exchange> takeUnsent() {
+        return outbox.takeAll();
+    }
+
+    /** Removes the unanswered exchanges of these streams. The caller passes them to {@link #failSent}. */
+    List<Exchange> takeSentOn(Predicate<PipelineStream> ended) {
+        return outstanding.takeOf(ended);
+    }
+
+    /** The node has not seen these operations, so they may safely go to another one. */
+    void failUnsent(List<Exchange> unsent, Failure failure) {
+        Failure notSent = failure.kind() == Failure.Kind.WRONG_CLUSTER
+                ? failure
+                : new Failure(
+                        Failure.Kind.NOT_CONNECTED,
+                        new Failure.Target(failure.node(), connection.address(), 0),
+                        failure.reason(),
+                        failure.text(),
+                        failure.details(),
+                        failure.retryAfterNanos(),
+                        failure.cause());
+        for (Exchange exchange : unsent) {
+            exchange.clearMarks();
+            exchange.failed(connection, notSent);
+        }
+    }
+
+    /** @param ended the stream that the failure is about: the outcome of operations on any other stream is unknown */
+    void failSent(List<Exchange> sent, Failure failure, @Nullable PipelineStream ended) {
+        for (Exchange exchange : sent) {
+            long boot = exchange.sentAtBoot;
+            boolean notTaken = failure.kind() == Failure.Kind.ANSWERED && exchange.stream == ended;
+            exchange.clearMarks();
+            exchange.failed(
+                    connection,
+                    notTaken
+                            ? failure
+                            : Failure.local(
+                                    Failure.Kind.LOST,
+                                    connection.node(),
+                                    connection.address(),
+                                    boot,
+                                    failure.text(),
+                                    failure.cause()));
+        }
+    }
+}
