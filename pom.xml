@@ -532,7 +532,7 @@
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
           -Dchanges.full=true -Dgrowth.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
           -Dbucket.neighbours=10000000 -Dconversion.seeds=5
-          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dmachine.idle=true
+          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dtrials.full=true
         </test.sizes>
       </properties>
     </profile>

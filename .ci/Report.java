@@ -1,5 +1,3 @@
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +8,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Sums up a build: {@code java Report.java MAVEN_LOG TEST-*.xml}. The last line has the totals. The exit code is 1 if a
+ * Sums up a build: {@code java Report.java TEST-*.xml}. The last line has the totals. The exit code is 1 if a
  * test failed or none passed.
  */
 final class Report {
@@ -24,15 +22,13 @@ final class Report {
 
     public static void main(String[] arguments) throws Exception {
         Report report = new Report();
-        for (String file : List.of(arguments).subList(1, arguments.length)) {
+        for (String file : arguments) {
             report.add(DocumentBuilderFactory.newInstance()
                     .newDocumentBuilder()
                     .parse(Path.of(file).toFile())
                     .getDocumentElement());
         }
-        // Tests may print bytes that are no UTF-8, which Files.readString would refuse.
-        String log = new String(Files.readAllBytes(Path.of(arguments[0])), StandardCharsets.UTF_8);
-        report.print(log.lines().filter(line -> line.contains("not judged")).toList());
+        report.print();
         System.exit(report.failed.isEmpty() && report.passed > 0 ? 0 : 1);
     }
 
@@ -71,7 +67,7 @@ final class Report {
         return reason.strip().replaceAll("\\s+", " ");
     }
 
-    private void print(List<String> dropped) {
+    private void print() {
         section(
                 "Slowest classes",
                 secondsByClass.entrySet().stream()
@@ -80,14 +76,8 @@ final class Report {
                         .map(entry -> "%5.0f s  %s".formatted(entry.getValue(), entry.getKey()))
                         .toList());
         section("Skipped tests (-Psoak runs those that lack a system property)", skipped);
-        section("Assertions dropped on a busy machine", dropped);
         section("Failed tests", failed);
-        System.out.printf(
-                "%n%d passed, %d failed, %d skipped%s%n",
-                passed,
-                failed.size(),
-                skipped.size(),
-                dropped.isEmpty() ? "" : ", " + dropped.size() + " assertions dropped");
+        System.out.printf("%n%d passed, %d failed, %d skipped%n", passed, failed.size(), skipped.size());
     }
 
     private static void section(String title, List<String> lines) {

@@ -5,11 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-/** For tests that judge times, or failures by timeout. The build runs all others two at a time, and these afterwards. */
+/** For tests that judge times, or failures by timeout, which the nodes of another test could cause. The build runs all others two at a time. */
 @Tag("alone")
-@ExtendWith(BackgroundBuild.class)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @interface Alone {}

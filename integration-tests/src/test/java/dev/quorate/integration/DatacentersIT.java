@@ -70,12 +70,12 @@ final class DatacentersIT {
                         && seen.getVotersList().stream().filter(EAST::contains).count() == 1;
             });
             List<ClusterNode> east = List.copyOf(cluster.nodes().subList(0, 3));
-            trial.phase("east is killed", Trial.TIMEOUT);
+            trial.phase("east is killed", Tolerance.few(Trial.TIMEOUT));
             for (ClusterNode node : east) {
                 node.kill();
             }
             trial.goOnFor(300);
-            trial.phase("east stays away", Duration.ZERO);
+            trial.phase("east stays away");
             trial.goOnFor(500);
             Changes.ask(
                     cluster.node(4),
@@ -83,7 +83,7 @@ final class DatacentersIT {
                             .setChange(Changes.weight(cluster.node(4), 2))
                             .build()));
 
-            trial.phase("east comes back", Duration.ZERO);
+            trial.phase("east comes back");
             for (ClusterNode node : east) {
                 node.start();
             }

@@ -60,20 +60,20 @@ final class ElasticIT {
             Changes changes = new Changes("ElasticIT", cluster);
             trial.goOn(Duration.ofSeconds(2));
 
-            trial.phase("n4, n5, n6 start", Duration.ZERO);
+            trial.phase("n4, n5, n6 start");
             for (int i = 0; i < 3; i++) {
                 cluster.join(1);
             }
-            trial.phase("n4, n5, n6 get their share", Duration.ZERO);
+            trial.phase("n4, n5, n6 get their share");
             changes.make("three joined", PATIENCE, List.of());
-            trial.phase("quiet", Duration.ZERO);
+            trial.phase("quiet");
             trial.goOn(Duration.ofSeconds(2));
 
-            trial.phase("n2, n3 leave", Duration.ZERO);
+            trial.phase("n2, n3 leave");
             List<ClusterNode> leaving = List.of(cluster.node(2), cluster.node(3));
             changes.make(
                     "two left", PATIENCE, leaving.stream().map(Changes::leave).toList());
-            trial.phase("n2, n3 stop", Duration.ZERO);
+            trial.phase("n2, n3 stop");
             for (ClusterNode left : leaving) {
                 assertThat(statusOf(cluster, left)).isEqualTo(MemberStatus.MEMBER_STATUS_LEFT);
                 assertThat(left.stop()).as("exit code of %s", left.id()).isZero();
@@ -82,19 +82,19 @@ final class ElasticIT {
             trial.goOn(Duration.ofSeconds(1));
 
             ClusterNode dead = cluster.node(5);
-            trial.phase("n5 killed", AFTER_A_KILL);
+            trial.phase("n5 killed", Tolerance.few(AFTER_A_KILL));
             dead.kill();
             trial.goOn(AFTER_A_KILL);
-            trial.phase("n7 starts", Duration.ZERO);
+            trial.phase("n7 starts");
             ClusterNode fresh = cluster.join(1);
-            trial.phase("n7 replaces n5", Duration.ZERO);
+            trial.phase("n7 replaces n5");
             changes.make("one replaced", PATIENCE, List.of(Changes.replace(dead, fresh)));
             assertThat(statusOf(cluster, dead)).isEqualTo(MemberStatus.MEMBER_STATUS_REMOVED);
             cluster.forget(dead);
 
-            trial.phase("n6 weighs twice as much", Duration.ZERO);
+            trial.phase("n6 weighs twice as much");
             changes.make("one re-weighted", PATIENCE, List.of(Changes.weight(cluster.node(6), 2)));
-            trial.phase("quiet", Duration.ZERO);
+            trial.phase("quiet");
             trial.goOn(Duration.ofSeconds(2));
             trial.endLoad();
 

@@ -168,11 +168,11 @@ final class FullDiskIT {
             Cluster cluster = Cluster.prepare(folder, plan);
             cluster.configure(1, plan.withStorage(disk.folder().resolve("data"), SMALL_STORAGE));
             try (Trial trial = Trial.start("FullDiskIT", cluster, CLIENTS)) {
-                trial.phase("the disk of n1 is filled", UNTIL_KNOWN);
+                trial.phase("the disk of n1 is filled", Tolerance.few(UNTIL_KNOWN));
                 disk.fill(0);
                 trial.goOn(Duration.ofSeconds(6));
                 assertThat(cluster.node(1).alive()).isTrue();
-                trial.phase("there is room again", UNTIL_KNOWN);
+                trial.phase("there is room again", Tolerance.few(UNTIL_KNOWN));
                 disk.makeRoom();
                 trial.goOn(Duration.ofSeconds(3));
                 trial.endLoad();

@@ -32,7 +32,7 @@ final class KillUnderLoadIT {
 
     @Test
     @Timeout(value = 4, unit = TimeUnit.HOURS)
-    void noAcknowledgedWriteIsLostAndRequestsSucceedAgainWithinTwoSeconds() throws Exception {
+    void noAcknowledgedWriteIsLostAndRequestsFailOnlyForAMoment() throws Exception {
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
         try (Trial trial = Trial.start("KillUnderLoadIT", cluster, CLIENTS)) {
             Random random = new Random(Trial.SEED);
@@ -40,10 +40,10 @@ final class KillUnderLoadIT {
             do {
                 trial.goOn(LOAD_BEFORE.plusMillis(random.nextInt(1_000)));
                 ClusterNode victim = cluster.node(1 + random.nextInt(3));
-                trial.phase(victim.id() + " killed", FAILURES_ALLOWED_FOR);
+                trial.phase(victim.id() + " killed", Tolerance.few(FAILURES_ALLOWED_FOR));
                 victim.kill();
                 trial.goOn(LOAD_WHILE_DOWN);
-                trial.phase(victim.id() + " starts", Duration.ZERO);
+                trial.phase(victim.id() + " starts");
                 victim.start();
                 cluster.awaitReady();
                 trial.goOn(LOAD_AFTER);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Buckets, expiry, conditions, scans and collection on real processes. {@code -Dlifecycle.full=true} runs them at full size, for half an hour. */
+/** Buckets, expiry, conditions, scans and collection on real processes. {@code -Dlifecycle.full=true} runs them at full size, for half an hour, and judges times. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 @Alone
@@ -83,15 +83,14 @@ final class LifecycleIT {
     private void aBucketCreatedUnderLoadIsUsableEverywhere() {
         CreateBucketRequest.Builder create = CreateBucketRequest.newBuilder();
         create.getBucketBuilder().setName("created");
-        try (SteadyDeletes load = new SteadyDeletes(cluster, 200, Trial.IN_FLIGHT);
-                Machine machine = Machine.watch()) {
+        try (SteadyDeletes load = new SteadyDeletes(cluster, 200, Trial.IN_FLIGHT)) {
             await().atMost(PATIENCE).until(() -> load.deleted() >= 400);
             cluster.node(1)
                     .askAdmin(channel ->
                             BucketServiceGrpc.newBlockingStub(channel).createBucket(create.build()));
             long beganNanos = System.nanoTime();
             for (ClusterNode node : cluster.nodes()) {
-                await().atMost(PATIENCE)
+                await().atMost(Duration.ofSeconds(20))
                         .pollDelay(Duration.ZERO)
                         .ignoreExceptions()
                         .until(() -> node.askClientPort(channel -> writesAndReads(channel, node.id())));
@@ -101,11 +100,9 @@ final class LifecycleIT {
             await().atMost(PATIENCE).until(() -> load.deleted() >= before + 200);
             System.out.printf("%s: a new bucket was usable on all nodes after %.2f s; load: %s%n", TEST, seconds, load);
             assertThat(load.failed()).as("%s", load).isZero();
-            boolean busy = machine.isBusyWithOtherThings();
-            if (busy) {
-                System.out.println(TEST + ": the bound of 2 s is not judged, since the machine was busy");
+            if (FULL) {
+                assertThat(seconds).isLessThan(2);
             }
-            assertThat(seconds).isLessThan(busy ? 20 : 2);
         }
     }
 

@@ -32,28 +32,29 @@ final class LinkFaultsIT {
             Links links = cluster.links();
             trial.goOn(HEALED);
 
-            trial.phase("messages from n1 to n2 are lost", UNTIL_NOTICED);
+            trial.phase("messages from n1 to n2 are lost", Tolerance.few(UNTIL_NOTICED));
             links.cutOneWay(List.of(1), List.of(2));
             trial.goOn(LONG_ENOUGH);
             heal(trial);
 
-            trial.phase("all messages to n3 are lost", UNTIL_NOTICED);
+            trial.phase("all messages to n3 are lost", Tolerance.few(UNTIL_NOTICED));
             links.cutOneWay(List.of(1, 2), List.of(3));
             trial.goOn(LONG_ENOUGH);
             heal(trial);
 
-            trial.phase("n1 and n2 are 60 ms apart each way", Duration.ZERO);
+            trial.phase("n1 and n2 are 60 ms apart each way");
             links.disturb(Disturbance.delayedBy(Duration.ofMillis(60)), List.of(1), List.of(2));
             trial.goOn(LONG_ENOUGH);
             heal(trial);
 
-            trial.phase("n1 shares 20 kB/s with its peers", Duration.ZERO);
+            trial.phase("n1 shares 20 kB/s with its peers");
             links.disturb(Disturbance.throttledTo(20_000), List.of(1), List.of(2, 3));
             trial.goOn(LONG_ENOUGH);
             heal(trial);
 
-            trial.phase("connections break ten times a second", LONG_ENOUGH.plus(HEALED));
+            trial.phase("connections break ten times a second", Tolerance.any(LONG_ENOUGH.plus(HEALED)));
             resetStorm(links);
+            cluster.awaitReady();
             heal(trial);
 
             trial.endLoad();
@@ -62,7 +63,7 @@ final class LinkFaultsIT {
     }
 
     private static void heal(Trial trial) throws InterruptedException {
-        trial.phase("healed", UNTIL_NOTICED);
+        trial.phase("healed", Tolerance.few(UNTIL_NOTICED));
         trial.cluster().links().heal();
         trial.goOn(HEALED);
     }

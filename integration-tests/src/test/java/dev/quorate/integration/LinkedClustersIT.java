@@ -68,13 +68,12 @@ final class LinkedClustersIT {
         sites.awaitUp(PATIENCE);
     }
 
+    /** At full size, they must arrive within a second. The simulation checks that bound on virtual time, in {@code LinkedClustersTest}. */
     @Test
-    @Alone
-    void writesArriveWithinASecond() throws Exception {
+    void writesArriveInBothDirectionsUnderLoad() throws Exception {
         linkTwo(NODES, NODES);
         sites.disturb(FAR);
-        try (Machine machine = Machine.watch();
-                SteadyWrites inEast = new SteadyWrites(east, WRITES_PER_SECOND, IN_FLIGHT, KEYS);
+        try (SteadyWrites inEast = new SteadyWrites(east, WRITES_PER_SECOND, IN_FLIGHT, KEYS);
                 SteadyWrites inWest = new SteadyWrites(west, WRITES_PER_SECOND, IN_FLIGHT, KEYS)) {
             pass(WARM_UP);
             inEast.take();
@@ -100,12 +99,8 @@ final class LinkedClustersIT {
                     lags.size(),
                     east.succeeds("link", "status"));
             assertThat(periods).flatMap(SteadyWrites.Period::failures).isEmpty();
-            if (FULL || !machine.isBusyWithOtherThings()) {
-                assertThat(millisAt(FULL ? 0.99 : 0.5, lags)).isLessThan(1_000);
-            } else {
-                System.out.println(TEST + ": the lag is not judged, since other programs had much of this machine");
-            }
             if (FULL) {
+                assertThat(millisAt(0.99, lags)).isLessThan(1_000);
                 assertThat(rate).isGreaterThan(0.98 * WRITES_PER_SECOND);
             }
             List<String> keys = stopBoth(inEast, inWest);

@@ -62,7 +62,7 @@ final class Load implements AutoCloseable {
     private static final int STEPS_TO_CONNECT = 5;
 
     /** A request that had no answer. */
-    record Failed(long atNanos, String request, QuorateException failure) {}
+    record Failed(long atNanos, String client, String request, QuorateException failure) {}
 
     /** A key under load, with the number of writes it has had. */
     private record Live(String name, AtomicInteger writes) {}
@@ -440,7 +440,7 @@ final class Load implements AutoCloseable {
                 latencies.get().add(System.nanoTime() - began);
             } catch (QuorateException failure) {
                 if (!over.get() || failure.reason() != QuorateException.Reason.CLIENT_CLOSED) {
-                    failures.add(new Failed(System.nanoTime(), request, failure));
+                    failures.add(new Failed(System.nanoTime(), name, request, failure));
                 }
             }
         }

@@ -29,18 +29,18 @@ final class OutageIT {
         try (Trial trial = Trial.start("OutageIT", cluster, CLIENTS)) {
             ClusterNode node = cluster.node(2);
             trial.goOn(SHORTLY);
-            trial.phase("n2 paused", FAILURES_ALLOWED_FOR);
+            trial.phase("n2 paused", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.pause();
             trial.goOn(Duration.ofSeconds(8));
-            trial.phase("n2 resumed", FAILURES_ALLOWED_FOR);
+            trial.phase("n2 resumed", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.resume();
             cluster.awaitReady();
             trial.goOn(SHORTLY);
 
-            trial.phase("n2 killed", FAILURES_ALLOWED_FOR);
+            trial.phase("n2 killed", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.kill();
             trial.goOn(DEAD);
-            trial.phase("n2 starts", Duration.ZERO);
+            trial.phase("n2 starts");
             node.start();
             cluster.awaitReady();
             trial.goOn(SHORTLY);

@@ -66,7 +66,7 @@ final class RollingUpgradeIT {
                     .contains("kvctl cluster upgrade");
             replace(trial, back, Programs.THIS_RELEASE);
 
-            trial.phase("the level is raised, and the nodes convert", Duration.ZERO);
+            trial.phase("the level is raised, and the nodes convert");
             cluster.administer("cluster", "upgrade", "--yes");
             untouched.putAll(writeOnce(client, "at the new level"));
             await("the conversion to sorted runs")
@@ -146,14 +146,14 @@ final class RollingUpgradeIT {
             assertThatThrownBy(cluster::upgrade).hasMessageContaining(back.id());
             replace(trial, back, Programs.THIS_RELEASE);
 
-            trial.phase("the level is raised", Duration.ZERO);
+            trial.phase("the level is raised");
             cluster.upgrade();
             assertThat(bucket.get("k", LOCAL).report().nodes()).hasSize(2);
             bucket.put("expiring", new byte[1], EXPIRING);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.goOnFor(OPERATIONS);
 
-            trial.phase("the former release is refused", Duration.ZERO);
+            trial.phase("the former release is refused");
             isRefused(cluster, back, former);
 
             new Securing(trial, folder).run(client);
@@ -200,9 +200,7 @@ final class RollingUpgradeIT {
     }
 
     private static void replace(Trial trial, ClusterNode node, String release) throws Exception {
-        trial.phase(
-                node.id() + (release.equals(Programs.THIS_RELEASE) ? " gets this release" : " goes back"),
-                Duration.ZERO);
+        trial.phase(node.id() + (release.equals(Programs.THIS_RELEASE) ? " gets this release" : " goes back"));
         trial.cluster().restartWith(node, release);
         trial.goOnFor(OPERATIONS);
     }

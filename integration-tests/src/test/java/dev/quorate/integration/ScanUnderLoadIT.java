@@ -68,8 +68,7 @@ final class ScanUnderLoadIT {
         try (Cluster cluster = ProductionNodes.start(
                         folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSlots(1024));
                 QuorateClient loading = patientClient(cluster);
-                QuorateClient scanning = patientClient(cluster);
-                Machine machine = Machine.watch()) {
+                QuorateClient scanning = patientClient(cluster)) {
             List<String> keys = Filling.write(TEST, cluster, KEYS, VALUE);
             Bucket<String> bucket = loading.bucket("default", Codec.utf8());
             // The first of each is for the compiler.
@@ -96,12 +95,8 @@ final class ScanUnderLoadIT {
             assertThat(load.cancel(false)).as("the load ran to the end").isTrue();
             assertThat(failuresByMessage).as("failed requests").isEmpty();
             System.out.printf(
-                    "%s: medians: %.1f s, p99 times %.2f; without rests %.1f s; other programs used %.0f %% of the machine%n",
-                    TEST,
-                    median(rounds, Round::scanSeconds),
-                    median(rounds, Round::p99Ratio),
-                    uninterruptedSeconds,
-                    100 * machine.foreignShare());
+                    "%s: medians: %.1f s, p99 times %.2f; without rests %.1f s%n",
+                    TEST, median(rounds, Round::scanSeconds), median(rounds, Round::p99Ratio), uninterruptedSeconds);
         } finally {
             timer.shutdownNow();
         }

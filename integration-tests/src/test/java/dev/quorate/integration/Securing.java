@@ -47,7 +47,7 @@ final class Securing {
         documented("cert ca --out");
         copyAuthority();
         for (ClusterNode node : cluster.nodes()) {
-            trial.phase(node.id() + " gets TLS", Duration.ZERO);
+            trial.phase(node.id() + " gets TLS");
             cluster.configure(node.number(), cluster.plan().withSettings("tls: {ca: ca.pem}\n"));
             cluster.restartWith(node, Programs.THIS_RELEASE);
             node.askedWith(folder.resolve("ca.pem"));
@@ -80,7 +80,7 @@ final class Securing {
                 refused, 6, "plaintext: 127.0.0.1", "without credentials: 127.0.0.1", "would be cut off");
         forgotten.close();
 
-        trial.phase("TLS and credentials are required", Duration.ZERO);
+        trial.phase("TLS and credentials are required");
         assertThat(documented("cluster secure").err()).contains("requires TLS now");
         reconnect(
                 "clients use a certificate",
@@ -93,7 +93,7 @@ final class Securing {
         Path former = Files.copy(folder.resolve("ca.crt"), folder.resolve("former.crt"));
         String token = token();
 
-        trial.phase("a new authority is added", Duration.ZERO);
+        trial.phase("a new authority is added");
         documented("--add-to");
         copyAuthority();
         Authority next = Authority.read(folder.resolve("ca.pem")).withoutOthers();
@@ -103,7 +103,7 @@ final class Securing {
                 builder -> builder.ca(former).token(token));
         reconnect("clients know both", withToken());
 
-        trial.phase("the former authority is removed", Duration.ZERO);
+        trial.phase("the former authority is removed");
         documented("--remove-old");
         copyAuthority();
         awaitOnAllNodes(Authority.read(former), false);
@@ -120,7 +120,7 @@ final class Securing {
     }
 
     private void reconnect(String phase, UnaryOperator<QuorateClient.Builder> credentials) {
-        trial.phase(phase, Duration.ZERO);
+        trial.phase(phase);
         trial.load().reconnect(credentials);
         trial.goOnFor(OPERATIONS);
     }

@@ -57,14 +57,14 @@ final class SplitIT {
     private static void cutAndHeal(Trial trial) throws InterruptedException {
         Cluster cluster = trial.cluster();
         trial.goOn(Duration.ofSeconds(2));
-        trial.phase("n1 to n3 and n4, n5 cut off from each other", UNTIL_NOTICED);
+        trial.phase("n1 to n3 and n4, n5 cut off from each other", Tolerance.few(UNTIL_NOTICED));
         cluster.links().cut(THREE, TWO);
         trial.goOn(CUT);
         await("n1 has noticed the cut")
                 .atMost(SOON)
                 .until(() -> cluster.node(1).unreachableBecause("n4").isPresent());
         assertNoNodeIsDownWithOneAccuser(cluster);
-        trial.phase("healed", UNTIL_NOTICED);
+        trial.phase("healed", Tolerance.few(UNTIL_NOTICED));
         cluster.links().heal();
         cluster.awaitReady();
         trial.goOn(Duration.ofSeconds(3));

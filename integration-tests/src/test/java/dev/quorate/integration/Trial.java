@@ -29,26 +29,23 @@ final class Trial implements AutoCloseable {
     /** {@code -Dseed=} repeats all choices, but not the timing of real processes. */
     static final long SEED = Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
 
+    /** The long run, on an idle machine, also checks when failures end and how slow the slowest answer was. */
+    private static final boolean FULL = Boolean.getBoolean("trials.full");
+
     private final String name;
     private final Cluster cluster;
     private final Load load;
-    private final Machine machine;
     private final List<Phase> phases = new ArrayList<>();
     private final long beganNanos = System.nanoTime();
     private long slowestNanos;
 
-    /**
-     * A time with one fault or none.
-     *
-     * @param failuresAllowedFor from its beginning
-     */
-    private record Phase(String what, Duration failuresAllowedFor, long beganNanos, long operationsBefore) {}
+    /** A time with one fault or none. */
+    private record Phase(String what, Tolerance tolerance, long beganNanos, long operationsBefore) {}
 
     private Trial(String name, Cluster cluster, Load load) {
         this.name = name;
         this.cluster = cluster;
         this.load = load;
-        this.machine = Machine.watch();
     }
 
     /** With clients that know all nodes. */
@@ -95,7 +92,7 @@ final class Trial implements AutoCloseable {
             Trial trial = new Trial(name, cluster, load);
             Thread.sleep(WARM_UP.toMillis());
             load.forgetFailures();
-            trial.phase("quiet", Duration.ZERO);
+            trial.phase("quiet");
             return trial;
         } catch (IOException | RuntimeException | Error | InterruptedException failed) {
             cluster.close();
@@ -111,10 +108,14 @@ final class Trial implements AutoCloseable {
         return load;
     }
 
-    /** Begins a phase. Requests may fail for this long after its beginning. */
-    void phase(String what, Duration failuresAllowedFor) {
+    /** Begins a phase in which no request may fail. */
+    void phase(String what) {
+        phase(what, Tolerance.NONE);
+    }
+
+    void phase(String what, Tolerance tolerance) {
         tellLast();
-        phases.add(new Phase(what, failuresAllowedFor, System.nanoTime(), load.operations()));
+        phases.add(new Phase(what, tolerance, System.nanoTime(), load.operations()));
     }
 
     /** Waits until the clients have completed so many more operations. */
@@ -166,13 +167,12 @@ final class Trial implements AutoCloseable {
         all.addAll(load.readEverything(cluster.seeds(), Load.REPLICAS, true));
         List<Violation> violations = HistoryChecker.check(load.history());
         System.out.printf(
-                "%s: %d operations in %.1f s on %d keys, at most %d siblings; other programs had %.0f %% of the machine; %d violations%n",
+                "%s: %d operations in %.1f s on %d keys, at most %d siblings; %d violations%n",
                 name,
                 load.operations(),
                 (System.nanoTime() - beganNanos) / 1e9,
                 load.keysUsed(),
                 load.mostSiblings(),
-                machine.foreignShare() * 100,
                 violations.size() + all.size());
         assertThat(violations).isEmpty();
         assertThat(all).isEmpty();
@@ -180,34 +180,28 @@ final class Trial implements AutoCloseable {
     }
 
     private void judgeFailures() {
-        List<String> unexpected = load.failures().stream()
-                .filter(failed -> !allowed(failed))
-                .map(failed -> phaseOf(failed).what() + ", "
-                        + (failed.atNanos() - phaseOf(failed).beganNanos()) / 1_000_000 + " ms: " + failed)
-                .toList();
-        if (machine.isBusyWithOtherThings()) {
-            System.out.println(name + ": " + unexpected.size()
-                    + " unexpected failures; not judged, since other programs had much of this machine: " + unexpected);
-        } else {
-            assertThat(unexpected).as("unexpected failures").isEmpty();
+        for (Phase phase : phases) {
+            List<Load.Failed> failed = failuresOf(phase);
+            assertThat(phase.tolerance().tooMany(failed))
+                    .as("failures beyond the tolerated number in the phase '%s'", phase.what())
+                    .isEmpty();
+            if (FULL) {
+                assertThat(phase.tolerance().tooLate(failed, phase.beganNanos()))
+                        .as("failures after the tolerated time in the phase '%s'", phase.what())
+                        .isEmpty();
+            }
         }
     }
 
-    /** Checks the slowest answer of all phases, retries of the client included. */
+    /** In the long run, checks the slowest answer of all phases, retries of the client included. Other runs only demand answers within {@link #TIMEOUT}. */
     void judgeSlowest(Duration allowed) {
-        Duration slowest = Duration.ofNanos(slowestNanos);
-        if (machine.isBusyWithOtherThings()) {
-            System.out.println(name + ": the slowest answer of all took " + slowest.toMillis()
-                    + " ms; not judged, since other programs had much of this machine");
-        } else {
-            assertThat(slowest).as("slowest answer").isLessThanOrEqualTo(allowed);
+        if (FULL) {
+            assertThat(Duration.ofNanos(slowestNanos)).as("slowest answer").isLessThanOrEqualTo(allowed);
         }
     }
 
-    private boolean allowed(Load.Failed failed) {
-        Phase phase = phaseOf(failed);
-        return failed.atNanos() - phase.beganNanos()
-                <= phase.failuresAllowedFor().toNanos();
+    private List<Load.Failed> failuresOf(Phase phase) {
+        return load.failures().stream().filter(each -> phaseOf(each) == phase).toList();
     }
 
     private Phase phaseOf(Load.Failed failed) {
@@ -225,8 +219,7 @@ final class Trial implements AutoCloseable {
             return;
         }
         Phase phase = phases.get(phases.size() - 1);
-        List<Load.Failed> failed =
-                load.failures().stream().filter(each -> phaseOf(each) == phase).toList();
+        List<Load.Failed> failed = failuresOf(phase);
         long lastMillis = failed.stream()
                         .mapToLong(each -> each.atNanos() - phase.beganNanos())
                         .max()
@@ -251,7 +244,6 @@ final class Trial implements AutoCloseable {
 
     @Override
     public void close() {
-        machine.close();
         load.close();
         cluster.close();
     }

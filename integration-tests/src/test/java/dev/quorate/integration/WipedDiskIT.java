@@ -35,11 +35,11 @@ final class WipedDiskIT {
         try (Trial trial = Trial.start("WipedDiskIT", cluster, CLIENTS)) {
             trial.goOn(Duration.ofSeconds(2));
             ClusterNode node = cluster.node(1);
-            trial.phase("n1 killed and wiped", FAILURES_ALLOWED_FOR);
+            trial.phase("n1 killed and wiped", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.kill();
             node.wipe();
             trial.goOn(Duration.ofSeconds(3));
-            trial.phase("n1 starts, empty", Duration.ZERO);
+            trial.phase("n1 starts, empty");
             node.start();
             cluster.awaitReady();
             trial.goOn(Duration.ofSeconds(6));

@@ -45,11 +45,11 @@ final class WipedNodeIT {
         try (Trial trial = Trial.start("WipedNodeIT", cluster, CLIENTS)) {
             List<String> filled = Filling.write("WipedNodeIT", cluster, KEYS, VALUE);
             ClusterNode node = cluster.node(2);
-            trial.phase("n2 killed and wiped", FAILURES_ALLOWED_FOR);
+            trial.phase("n2 killed and wiped", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.kill();
             node.wipe();
             trial.goOn(Duration.ofSeconds(2));
-            trial.phase("n2 starts on an empty disk", Duration.ZERO);
+            trial.phase("n2 starts on an empty disk");
             double othersBefore = cpuSeconds(cluster.node(1)) + cpuSeconds(cluster.node(3));
             long bytesBefore = exchangedBytes(cluster.node(1)) + exchangedBytes(cluster.node(3));
             long began = System.nanoTime();
