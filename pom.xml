@@ -83,6 +83,8 @@
     <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</jvm.flags>
     <!-- A laptop runs Maven, this JVM and the processes that a test starts side by side. -->
     <test.memory>-Xmx1g -XX:+ExitOnOutOfMemoryError</test.memory>
+    <!-- Tests provoke errors, whose logs would hide the progress. What a test prints goes into its report, in target/*-reports. -->
+    <test.quiet>true</test.quiet>
     <!-- Options that only save time. -->
     <test.tuning></test.tuning>
     <!-- For tests that compute and allocate on one thread, and mind no pauses. Only Linux has huge pages. -->
@@ -256,6 +258,7 @@
             <groups>${test.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
             <properties>
               <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
             </properties>
@@ -270,6 +273,7 @@
             <groups>${it.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
             <properties>
               <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
             </properties>
@@ -410,11 +414,12 @@
         <test.locale>en_US.UTF-8</test.locale>
       </properties>
     </profile>
-    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, and with all their seeds. -->
+    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console. -->
     <profile>
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.tags>${all.tags}</test.tags>
         <seeds.factor>1</seeds.factor>
       </properties>
@@ -423,6 +428,7 @@
       <id>named-integration-tests</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
+        <test.quiet>false</test.quiet>
         <it.tags>${all.tags}</it.tags>
       </properties>
     </profile>
@@ -526,6 +532,8 @@
         <it.tags>${all.tags}</it.tags>
         <seeds.factor>10</seeds.factor>
         <test.timeout>2 h</test.timeout>
+        <!-- These tests print figures. -->
+        <test.quiet>false</test.quiet>
         <!-- At full size, tests that otherwise wait use all cores, and some of them judge latencies. -->
         <it.forks>1</it.forks>
         <test.sizes>

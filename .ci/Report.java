@@ -14,10 +14,17 @@ import org.w3c.dom.NodeList;
 final class Report {
     private static final int SLOWEST = 30;
     private static final int LONGEST_LINE = 400;
+    private static final int MOST_OUTPUTS = 10;
+
+    /** A test prints its seed first, and the logs of its nodes last. */
+    private static final int FIRST_LINES = 20;
+
+    private static final int LAST_LINES = 400;
 
     private final Map<String, Double> secondsByClass = new TreeMap<>();
     private final List<String> failed = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
+    private final Map<String, List<String>> outputOfFailed = new TreeMap<>();
     private int passed;
 
     public static void main(String[] arguments) throws Exception {
@@ -41,6 +48,7 @@ final class Report {
             List<Element> skips = elements(test, "skipped");
             if (!failures.isEmpty()) {
                 failed.add(name + ": " + reason(failures.get(0)));
+                outputOfFailed.put(name, output(test));
             } else if (!skips.isEmpty()) {
                 skipped.add(name + ": " + reason(skips.get(0)));
             } else {
@@ -67,7 +75,26 @@ final class Report {
         return reason.strip().replaceAll("\\s+", " ");
     }
 
+    /** What the test has printed, without the middle if that is long. */
+    private static List<String> output(Element test) {
+        List<String> lines = new ArrayList<>();
+        for (Element stream : elements(test, "system-out", "system-err")) {
+            List<String> all = stream.getTextContent().lines().toList();
+            if (all.size() <= FIRST_LINES + LAST_LINES) {
+                lines.addAll(all);
+            } else {
+                lines.addAll(all.subList(0, FIRST_LINES));
+                lines.add("(" + (all.size() - FIRST_LINES - LAST_LINES) + " more lines)");
+                lines.addAll(all.subList(all.size() - LAST_LINES, all.size()));
+            }
+        }
+        return lines;
+    }
+
     private void print() {
+        outputOfFailed.entrySet().stream()
+                .limit(MOST_OUTPUTS)
+                .forEach(entry -> section("Output of " + entry.getKey(), entry.getValue()));
         section(
                 "Slowest classes",
                 secondsByClass.entrySet().stream()
