@@ -74,7 +74,19 @@
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:AnnotateFormatMethod:OFF -Xep:EnumOrdinal:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF</errorprone.checks>
+    <!-- Without "try": closing a node or a process waits for its end, so close() may throw InterruptedException, and some resources only mark a scope. -->
+    <javac.lint>-Xlint:all,-processing,-serial,-classfile,-try</javac.lint>
+    <!--
+      These checks are off, because they report what we do on purpose:
+      ReferenceEquality: merges return their argument if nothing changed, and callers use that as a fast path.
+      JdkObsolete, NonApiType: a signature names a sorted or linked collection where the order makes a run repeatable.
+      StaticAssignmentOfThrowable: an overloaded node refuses calls without building an exception for each.
+      LongDoubleConversion: times and counts are far below 2^53.
+      RedundantControlFlow: a branch that does nothing still shows that its case is handled.
+      ArgumentSelectionDefectChecker: it guesses from names, and a gap begins at the last hash of a range.
+      The others are about style.
+    -->
+    <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:AnnotateFormatMethod:OFF -Xep:EnumOrdinal:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:LongDoubleConversion:OFF -Xep:RedundantControlFlow:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:DoNotCallSuggester:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF -Xep:UnnecessaryMethodReference:OFF</errorprone.checks>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
@@ -245,7 +257,7 @@
             <compilerArgs>
               <!-- Concatenation through invokedynamic makes classes at start-up that no class data archive can hold. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+              <arg>${javac.lint}</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -500,7 +512,7 @@
                   <configuration>
                     <!-- Tests pass null on purpose and hold fields that a set-up method fills. -->
                     <compilerArgs combine.self="override">
-                      <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                      <arg>${javac.lint}</arg>
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-Xplugin:ErrorProne -XepDisableAllWarnings ${errorprone.checks} -Xep:NullAway:OFF</arg>

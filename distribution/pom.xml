@@ -43,6 +43,7 @@
         </executions>
       </plugin>
       <!-- In this order. Maven leaves out the first when it is offline, and the package then has no sbom.json. -->
+      <!-- Its validator warns about keywords in the schema of CycloneDX itself, so .mvn/jvm.config shows only its errors. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>

@@ -74,6 +74,7 @@
               <includes>
                 <include>quorate/**</include>
               </includes>
+              <incrementalCompilation>false</incrementalCompilation>
               <javaEnabled>false</javaEnabled>
               <failOnMissingTargets>false</failOnMissingTargets>
               <registerAsCompilationRoot>false</registerAsCompilationRoot>

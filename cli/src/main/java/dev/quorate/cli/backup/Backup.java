@@ -209,6 +209,4 @@ record Backup(Path folder, Manifest manifest) {
         }
         return json;
     }
-
-    /** "1 key", "2,104 keys". */
 }

@@ -51,6 +51,7 @@ public record Terminal(
         return typed == null ? "" : typed.strip();
     }
 
+    @SuppressWarnings("SystemConsoleNull") // From Java 22 on, the launcher selects a console that keeps this meaning.
     public static Terminal ofProcess(StandardOutput out) {
         boolean interactive = System.console() != null;
         return new Terminal(

@@ -77,6 +77,7 @@ public final class Kvnode extends CommandBase {
         return plain ? Path.of(arguments[2]) : null;
     }
 
+    @SuppressWarnings("DefaultCharset") // The terminal has the charset of the platform.
     private static int runPlainly(Path file) {
         try {
             return run(settings(file, new PrintWriter(System.err, true)), new PrintWriter(System.out, true));

@@ -60,6 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one connection may do to a listener. */
+@SuppressWarnings("deprecation") // gRPC has no replacement for StreamRecorder.
 class GrpcListenersTest {
     private static final PutRequest LARGE = PutRequest.newBuilder()
             .setValue(ByteString.copyFrom(new byte[3 << 20]))

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's way out and back in. */
+@SuppressWarnings("deprecation") // gRPC has no replacement for StreamRecorder.
 class RestartTest {
     private static final String CLUSTER = "6c3f8a52-0000-4000-8000-00000000c0de";
     private static final String SEED = "000102030405060708090a0b0c0d0e0f";

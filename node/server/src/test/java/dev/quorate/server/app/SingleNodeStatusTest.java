@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What a node reports about itself to clients, operators and tools. */
+@SuppressWarnings("deprecation") // gRPC has no replacement for StreamRecorder.
 class SingleNodeStatusTest extends SingleNodeFixture {
     @Test
     void theTopologyHasTheOwnersOfKeys() {

@@ -12,7 +12,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.protobuf.StatusProto;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -38,7 +37,7 @@ public final class UnaryShortcut extends ServerTransportFilter {
     final byte[] scratch = new byte[FRAME_BYTES];
 
     /** For the few constant refusals of {@link Admission}. */
-    private final Map<StatusRuntimeException, Http2Headers> refusals = new IdentityHashMap<>();
+    private final IdentityHashMap<StatusRuntimeException, Http2Headers> refusals = new IdentityHashMap<>();
 
     public UnaryShortcut(ClientOperations operations, Admission admission, ServerContext context, String clusterId) {
         this.operations = operations;

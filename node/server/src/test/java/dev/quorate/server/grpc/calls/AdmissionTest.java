@@ -49,6 +49,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What clients hear of a node that has no time or memory for them. */
+@SuppressWarnings("deprecation") // gRPC has no replacement for StreamRecorder.
 class AdmissionTest {
     private static final int CAPACITY_BYTES = 16 << 20;
     private static final ByteString SLOW = ByteString.copyFromUtf8("slow");
