@@ -97,8 +97,11 @@
     <test.memory>-Xmx1g -XX:+ExitOnOutOfMemoryError</test.memory>
     <!-- Tests provoke errors, whose logs would hide the progress. What a test prints goes into its report, in target/*-reports. -->
     <test.quiet>true</test.quiet>
-    <!-- Options that only save time. -->
-    <test.tuning></test.tuning>
+    <!-- Options that only save time. Most tests run much code, and each part briefly, so the optimising compiler takes more time than it saves.
+         Without it, the room for code would shrink. -->
+    <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.tuning>
+    <!-- The same for the nodes that a launcher starts in an integration test. -->
+    <test.node.tuning>-XX:TieredStopAtLevel=1</test.node.tuning>
     <!-- For tests that compute and allocate on one thread, and mind no pauses. Only Linux has huge pages. -->
     <test.throughput>-XX:+UseSerialGC -Xms512m -Xmn256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.throughput>
     <!-- Tests choose their ports by it. As the whole value of a system property, Maven would replace the placeholder with nothing. -->
@@ -426,12 +429,14 @@
         <test.locale>en_US.UTF-8</test.locale>
       </properties>
     </profile>
-    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console. -->
+    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console.
+         They may run for long or measure, so they have the optimising compiler. -->
     <profile>
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties>
         <test.quiet>false</test.quiet>
+        <test.tuning></test.tuning>
         <test.tags>${all.tags}</test.tags>
         <seeds.factor>1</seeds.factor>
       </properties>
@@ -441,6 +446,8 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <test.quiet>false</test.quiet>
+        <test.tuning></test.tuning>
+        <test.node.tuning></test.node.tuning>
         <it.tags>${all.tags}</it.tags>
       </properties>
     </profile>
@@ -532,8 +539,6 @@
         <test.tags>${all.tags}</test.tags>
         <seeds.factor>1</seeds.factor>
         <it.tags>${all.tags}</it.tags>
-        <!-- These tests run much code, and each part briefly, so the optimising compiler takes more time than it saves. Without it, the room for code would shrink. -->
-        <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.tuning>
       </properties>
     </profile>
     <!-- All tests at full size, with fresh seeds and with every assertion about latency. It needs an idle machine for many hours. -->
@@ -544,6 +549,8 @@
         <it.tags>${all.tags}</it.tags>
         <seeds.factor>10</seeds.factor>
         <test.timeout>2 h</test.timeout>
+        <test.tuning></test.tuning>
+        <test.node.tuning></test.node.tuning>
         <!-- These tests print figures. -->
         <test.quiet>false</test.quiet>
         <!-- At full size, tests that otherwise wait use all cores, and some of them judge latencies. -->

@@ -56,6 +56,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <environmentVariables><KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS></environmentVariables>
           <systemPropertyVariables>
             <!-- The server's and kvctl's are both on the class path. -->
             <slf4j.provider>ch.qos.logback.classic.spi.LogbackServiceProvider</slf4j.provider>
@@ -92,22 +93,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>foreground</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <!-- Nodes that a launcher starts end too soon to gain from the optimising compiler, like those that the tests start themselves. -->
-              <environmentVariables><KVNODE_OPTS>-XX:TieredStopAtLevel=1</KVNODE_OPTS></environmentVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>
