@@ -70,23 +70,24 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- Most of the time of these tests is waiting, so two run at once. -->
+          <!-- These come first, because they leave a core idle much of the time, and .ci/background still has work for it then. -->
           <execution>
             <id>default</id>
+            <configuration>
+              <groups>alone &amp; (${it.tags})</groups>
+              <!-- A class may have tests in both executions, and needs a report for each. -->
+              <reportNameSuffix>alone</reportNameSuffix>
+            </configuration>
+          </execution>
+          <!-- Most of the time of these tests is waiting, so two run at once. -->
+          <execution>
+            <id>in-pairs</id>
+            <goals><goal>integration-test</goal></goals>
             <configuration>
               <forkCount>${it.forks}</forkCount>
               <!-- SdkIT is by far the longest. If it began late, the other fork would wait for it. -->
               <runOrder>reversealphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>alone</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration>
-              <groups>alone &amp; (${it.tags})</groups>
-              <!-- A class may have tests in both executions, and needs a report for each. -->
-              <reportNameSuffix>alone</reportNameSuffix>
             </configuration>
           </execution>
         </executions>
