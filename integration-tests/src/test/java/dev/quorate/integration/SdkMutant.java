@@ -15,6 +15,10 @@ import java.util.function.BiFunction;
 record SdkMutant(Sdk sdk, String file, String text, String replacement, Situation catching) {
     private static final Path LISTS = Sdk.REPOSITORY.resolve("integration-tests/sdk-conformance/mutants");
 
+    /** Optimisation and debugging information take more than a third of a build, and a mutant runs only once. */
+    private static final String GO_BUILD =
+            "go build -gcflags='quorate.dev/sdk-go/...=-N -l -dwarf=false' -ldflags=-s -o bin/mutant ./internal/driver";
+
     static List<SdkMutant> all() throws IOException {
         List<SdkMutant> all = new ArrayList<>();
         for (Sdk sdk : Sdk.values()) {
@@ -53,7 +57,7 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, Situatio
         Files.writeString(source, original.replace(text, replacement));
         try {
             if (sdk == Sdk.GO) {
-                Sdk.succeed("go build -ldflags=-s -o bin/mutant ./internal/driver", work, copy);
+                Sdk.succeed(GO_BUILD, work, copy);
             }
             DriverProcess process = new DriverProcess(
                     sdk == Sdk.GO ? "bin/mutant" : "env PYTHONPATH=src PYTHONDONTWRITEBYTECODE=1 " + sdk.driver, copy);
