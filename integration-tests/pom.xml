@@ -56,7 +56,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <environmentVariables><KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS></environmentVariables>
+          <environmentVariables>
+            <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
+            <!-- Python compiles the few modules that a test imports. pip would compile all that it installs. -->
+            <PIP_COMPILE>0</PIP_COMPILE>
+          </environmentVariables>
           <systemPropertyVariables>
             <!-- The server's and kvctl's are both on the class path. -->
             <slf4j.provider>ch.qos.logback.classic.spi.LogbackServiceProvider</slf4j.provider>
