@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Opens data of each storage format, and converts it to sorted runs. Never write an archive anew: a new format gets one of its own. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
-@Quick
 final class StorageFormatIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final String KVCTL = REPOSITORY.resolve("kvctl").toString();
@@ -58,6 +57,7 @@ final class StorageFormatIT {
 
     /** Commit 2a308ad wrote three nodes. Node n3 was away when {@code key-2} and {@code key-3} were rewritten. */
     @Test
+    @Quick
     void readsAndChangesDataOfFormat1() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-1.tar.gz");
         String started = run(KVCTL, "dev", "up");
@@ -203,6 +203,7 @@ final class StorageFormatIT {
      * expiry at 40, and the feed of {@code carts} has been read.
      */
     @Test
+    @Quick
     void keepsTheExactExpiriesAndDroppedVersionsOfFormat8() throws Exception {
         long versionInGone = 4_785_156_208_460_801L;
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-8.tar.gz");
