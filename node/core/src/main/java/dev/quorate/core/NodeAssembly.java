@@ -1,16 +1,14 @@
 package dev.quorate.core;
 
 import dev.quorate.core.fitness.FitnessMonitor;
-import dev.quorate.core.node.ClockRules;
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.storage.ShardStorage;
 import dev.quorate.core.storage.Storage;
-import dev.quorate.core.topology.RegisterRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -21,15 +19,13 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
     static NodeAssembly of(
             NodeConfig config,
             List<NodeEnvironment> environments,
-            SafetyRules rules,
-            RegisterRules registerRules,
-            ClockRules clockRules,
+            Electorate electorate,
             UnaryOperator<NodeServices> seenAs) {
         List<ShardRange> ranges = ShardRange.divide(config.genesis().table(), environments.size());
         List<EventLoop> eventLoops =
                 environments.stream().map(NodeEnvironment::loop).toList();
         List<Loops> loops = ranges.stream()
-                .map(range -> new Loops(range.loop(), eventLoops, rules.loops()))
+                .map(range -> new Loops(range.loop(), eventLoops))
                 .toList();
         List<NodeContext> contexts = environments.stream()
                 .map(ports -> ports.context(config.self(), config.genesis()))
@@ -42,9 +38,7 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
                 environments.get(Loops.FIRST),
                 loops.get(Loops.FIRST),
                 ofWhole,
-                rules,
-                registerRules,
-                clockRules);
+                electorate);
 
         List<Shard> shards = new ArrayList<>();
         for (ShardRange range : ranges) {
@@ -53,7 +47,7 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             NodeContext node = contexts.get(loop);
             NodeServices services = loop == Loops.FIRST ? whole : remote(whole, loop, node, loops.get(loop));
             Storage storage = range.isAll() ? node.storage() : new ShardStorage(node.storage(), range, node.loop());
-            shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, rules, ports));
+            shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, ports));
         }
         shards.forEach(ofWhole::add);
         for (ShardRange range : ranges) {

@@ -1,13 +1,11 @@
 package dev.quorate.core;
 
-import dev.quorate.core.node.ClockRules;
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.node.Loops;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.topology.RegisterRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,23 +23,17 @@ public final class NodeCore {
     private final Duration ringPatience;
 
     /** A node with one event loop. */
-    public NodeCore(NodeConfig config, NodeEnvironment environment, SafetyRules rules) {
-        this(config, List.of(environment), rules, new RegisterRules());
+    public NodeCore(NodeConfig config, NodeEnvironment environment) {
+        this(config, List.of(environment));
     }
 
     /** @param loops at most as many as the first ring has slots */
-    public NodeCore(NodeConfig config, List<NodeEnvironment> loops, SafetyRules rules, RegisterRules registerRules) {
-        this(config, loops, rules, registerRules, rules.clocks());
+    public NodeCore(NodeConfig config, List<NodeEnvironment> loops) {
+        this(config, loops, Electorate.ALL_MEMBERS);
     }
 
-    /** @param clockRules by which the node finds the time, in place of those in {@code rules} */
-    public NodeCore(
-            NodeConfig config,
-            List<NodeEnvironment> loops,
-            SafetyRules rules,
-            RegisterRules registerRules,
-            ClockRules clockRules) {
-        this(config, NodeAssembly.of(config, loops, rules, registerRules, clockRules, UnaryOperator.identity()));
+    public NodeCore(NodeConfig config, List<NodeEnvironment> loops, Electorate electorate) {
+        this(config, NodeAssembly.of(config, loops, electorate, UnaryOperator.identity()));
     }
 
     NodeCore(NodeConfig config, NodeAssembly parts) {

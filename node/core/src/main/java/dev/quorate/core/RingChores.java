@@ -2,7 +2,6 @@ package dev.quorate.core;
 
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
-import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -31,15 +30,13 @@ final class RingChores {
     private final Topology topology;
     private final Membership membership;
     private final Shards shards;
-    private final LoopRules rules;
     private int underWay;
 
-    RingChores(NodeContext node, Topology topology, Membership membership, Shards shards, LoopRules rules) {
+    RingChores(NodeContext node, Topology topology, Membership membership, Shards shards) {
         this.node = node;
         this.topology = topology;
         this.membership = membership;
         this.shards = shards;
-        this.rules = rules;
     }
 
     void start() {
@@ -75,8 +72,8 @@ final class RingChores {
                 }
             }
         }
-        if (leaving
-                && rules.isDrained(results.stream().map(ShardResults::drained).toList())) {
+        // A node has left only when none of its loops has hints or slots (rules.md C7).
+        if (leaving && results.stream().allMatch(ShardResults::drained)) {
             underWay++;
             topology.left(node.self(), outcome -> underWay--);
         }

@@ -196,8 +196,9 @@ public final class Router {
         return loopOf(own.replica().keyspace().hash(key));
     }
 
+    /** It does not depend on the present ring, or two loops would write one record after a split of the slots (rules.md C1). */
     private int loopOf(KeyHash hash) {
-        return own.replica().rules().loops().loopOf(hash, range, node.table());
+        return range.loopOf(hash);
     }
 
     /** These requests stay within one slot. If the shard numbers its slots differently by then, it refuses. */

@@ -36,7 +36,6 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.LostKeys;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.replica.ScanPages;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundThrottle;
@@ -89,13 +88,7 @@ public final class Shard {
     private final Metrics.Counter refusedOverloaded;
     private NodeState state = NodeState.STARTING;
 
-    Shard(
-            NodeConfig config,
-            NodeContext node,
-            NodeServices whole,
-            ShardRange range,
-            SafetyRules rules,
-            NodeEnvironment ports) {
+    Shard(NodeConfig config, NodeContext node, NodeServices whole, ShardRange range, NodeEnvironment ports) {
         this.node = node;
         this.capacity = ports.capacity();
         Keyspace keyspace = new Keyspace(config.buckets(), config.hashSeed(), node.ring());
@@ -108,16 +101,15 @@ public final class Shard {
                 keyspace,
                 config.replication(),
                 config.lifecycle(),
-                rules,
                 config.antiEntropy().enabled());
         this.clockMark = replica.clockMark();
+        // The number of the cluster tells its dots from those of linked clusters (rules.md L1).
         this.mint = new DotMint(
                 new Actor(
-                        rules.links().clusterInDots(config.clusterNumber()),
+                        config.clusterNumber(),
                         node.self().number(),
                         whole.boots().current()),
-                range,
-                rules);
+                range);
         ReplicaSide side = new ReplicaSide(replica, capacity);
         BackgroundThrottle throttle = new BackgroundThrottle(
                 node.clock(),
@@ -128,7 +120,7 @@ public final class Shard {
                         node.storage().load(), node.storage().isFlushing()),
                 replica.work()::operations,
                 node.metrics());
-        this.monitor = new FitnessMonitor(node, range.loop(), rules.limping()::isMuchFaster);
+        this.monitor = new FitnessMonitor(node, range.loop());
         this.coordinator = new Coordinator(
                 replica, side, monitor, mint, capacity, throttle, ports.compression(), config.clusterKey());
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
@@ -188,10 +180,9 @@ public final class Shard {
 
     /** The disk is an older copy. Completes when a later start knows that as well. */
     CompletionStage<Storage.Durable> recoverOldCopy() {
-        if (replica.rules().oldCopiesRecover()) {
-            replica.recovering().beginAll();
-            antiEntropy.recoverSoon();
-        }
+        // It answers no reads of a slot until it has completed an exchange with every other owner (rules.md A21).
+        replica.recovering().beginAll();
+        antiEntropy.recoverSoon();
         replica.changes().recoverOldCopy();
         transfers.restartMoves();
         return node.storage().barrier();

@@ -2,7 +2,6 @@ package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.replica.ErasureStep;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashSpans;
@@ -43,29 +42,22 @@ final class SpanErasure {
         CompletableFuture<HashSpans> prepared = new CompletableFuture<>();
         whenWritable(() -> {
             distrust(own);
-            invalidate(
-                    takes(ErasureStep.INVALIDATE_LEAVES) ? own.slots(LeafSums.DEPTH) : new BitSet(),
-                    () -> prepared.complete(own));
+            // The leaves must no longer claim the erased records.
+            invalidate(own.slots(LeafSums.DEPTH), () -> prepared.complete(own));
         });
-        return takes(ErasureStep.SYNC_FIRST) ? prepared : CompletableFuture.completedFuture(own);
+        return prepared;
     }
 
     private void distrust(HashSpans spans) {
         BitSet slots = spans.slots(node.table().log2Slots());
         local.erasures().raise(spans);
         logRemoval(spans);
-        local.recovering()
-                .beginAnew(slots.stream()
-                        .filter(slot -> takes(
-                                local.ownership().owns(slot)
-                                        ? ErasureStep.RECOVER_SLOTS
-                                        : ErasureStep.RECOVER_RECEIVED_SLOTS)));
-        if (takes(ErasureStep.NOTE_LOSS)) {
-            local.lost().note(spans);
-        }
-        if (takes(ErasureStep.RESTART_MOVES)) {
-            slots.stream().forEach(transfers::restartMovesOf);
-        }
+        // Also a slot that is being received recovers, since its old owner may have asked for the end of the move
+        // already.
+        local.recovering().beginAnew(slots.stream());
+        // Keys without another replica read as damaged.
+        local.lost().note(spans);
+        slots.stream().forEach(transfers::restartMovesOf);
     }
 
     /** The last batch is durable after all earlier ones. */
@@ -93,12 +85,10 @@ final class SpanErasure {
 
     /** Before and after the erasure, since the records go at some moment in between. */
     private void logRemoval(HashSpans spans) {
-        if (takes(ErasureStep.END_ROUNDS)) {
-            spans.ranges().forEach(local.records().damages()::add);
-        }
-        if (takes(ErasureStep.LOG_REMOVAL)) {
-            spans.ranges().forEach(local.records().removals()::add);
-        }
+        // Rounds of consensus and reads under way must not outlive their records.
+        spans.ranges().forEach(local.records().damages()::add);
+        // A collection under way must not take the keys for unchanged.
+        spans.ranges().forEach(local.records().removals()::add);
     }
 
     private void whenWritable(Runnable writes) {
@@ -107,9 +97,5 @@ final class SpanErasure {
         } else {
             node.timers().after(WHILE_REFUSED, () -> whenWritable(writes));
         }
-    }
-
-    private boolean takes(ErasureStep step) {
-        return local.rules().takes(step);
     }
 }

@@ -1,21 +1,19 @@
 package dev.quorate.core;
 
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
 import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.BootRenewal;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.LifecycleConfig;
-import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -30,7 +28,6 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.core.topology.PlanScope;
-import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -57,7 +54,6 @@ public final class WholeNode implements NodeServices {
 
     private final NodeContext node;
     private final Loops loops;
-    private final LoopRules rules;
     private final Shards shards;
     private final BootRenewal boots;
     private final Membership membership;
@@ -84,26 +80,22 @@ public final class WholeNode implements NodeServices {
             NodeEnvironment environment,
             Loops loops,
             Shards shards,
-            SafetyRules safety,
-            RegisterRules registerRules,
-            ClockRules clockRules) {
+            Electorate electorate) {
         this.node = node;
         this.loops = loops;
         this.shards = shards;
-        this.rules = safety.loops();
         this.ringsInUse = new ArrayList<>(
                 Collections.nCopies(loops.count(), config.genesis().version().packed()));
         node.ring().onChange((before, now) -> publishRing(now));
         this.boots = new BootRenewal(environment.boots(), this::publishBoot, node.metrics());
-        this.membership = new Membership(
-                node, config.membership(), boots, safety::declaresDown, new Announcer(), environment.members());
+        this.membership = new Membership(node, config.membership(), boots, new Announcer(), environment.members());
         node.peers().consult(membership);
         this.timekeeper = new Timekeeper(
-                node, clockRules, setting -> shards.tell(shard -> shard.setClock(setting)), environment.members());
+                node, electorate, setting -> shards.tell(shard -> shard.setClock(setting)), environment.members());
         this.lifecycle = config.lifecycle();
-        this.topology = new Topology(node, config.buckets(), registerRules);
+        this.topology = new Topology(node, config.buckets());
         topology.onOldCopy(floor -> withdraw());
-        this.chores = new RingChores(node, topology, membership, shards, rules);
+        this.chores = new RingChores(node, topology, membership, shards);
         this.damage = new DamageRepair(node, shards);
         this.autoscaling = new Autoscaling(node, membership, shards);
         this.outgoing = new PermitQueue(config.transfer().outgoing());
@@ -260,9 +252,8 @@ public final class WholeNode implements NodeServices {
     private CompletionStage<Void> publishBoot(long boot) {
         remotes.forEach((loop, remote) -> loops.send(loop, () -> remote.useBoot(boot)));
         return shards.call(shard -> {
-                    if (rules.takesNewBoot(shard.replica().range().loop())) {
-                        shard.useBoot(boot);
-                    }
+                    // All loops take it, since all share the identity that was used twice (rules.md C6).
+                    shard.useBoot(boot);
                     return CompletableFuture.completedFuture(null);
                 })
                 .thenRun(() -> {});
@@ -380,7 +371,8 @@ public final class WholeNode implements NodeServices {
 
         @Override
         public long ringInUse() {
-            return rules.announcedRing(ringsInUse);
+            // Peers rely on it, so it is the ring that even the slowest loop has reached (rules.md C3).
+            return Collections.min(ringsInUse);
         }
 
         @Override

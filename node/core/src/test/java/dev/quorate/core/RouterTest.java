@@ -15,12 +15,10 @@ import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.ManualTime;
-import dev.quorate.core.topology.RegisterRules;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -78,11 +76,7 @@ class RouterTest {
 
     @BeforeEach
     void startAndWrite() {
-        core = new NodeCore(
-                SingleNode.CONFIG,
-                List.of(first.ports(), second.ports()),
-                SafetyRules.production(time, Runnable::run),
-                new RegisterRules());
+        core = new NodeCore(SingleNode.CONFIG, List.of(first.ports(), second.ports()));
         assertThat(settled(core.start())).isCompleted();
         key = IntStream.range(0, 100)
                 .mapToObj(number -> Bytes.utf8("k" + number))

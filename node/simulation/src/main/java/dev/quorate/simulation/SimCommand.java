@@ -10,7 +10,6 @@ import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.plan.TypePlans;
-import dev.quorate.simulation.workload.ClientRules;
 import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
 import picocli.CommandLine;
@@ -203,7 +202,7 @@ public final class SimCommand extends SweepCommand {
 
         @Override
         Plan plan(long seed, int mostLoops) {
-            return LimpingPlans.plan(seed, mostLoops, new ClientRules());
+            return LimpingPlans.plan(seed, mostLoops);
         }
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pages, cursors and the bounds of the log. The safety rules are in {@link FeedTracesTest}. */
 class ChangeFeedTest {
-    private final FeedWorld world = new FeedWorld(null);
+    private final FeedWorld world = new FeedWorld();
 
     @Test
     void aHotKeyTakesOneEntryAndGivesOneEventWithoutARead() {

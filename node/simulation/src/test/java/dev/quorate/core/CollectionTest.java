@@ -11,7 +11,6 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
@@ -94,7 +93,7 @@ class CollectionTest {
     @Test
     void tombstonesOfAnEarlierLevelAreCollectedAfterTheUpgrade() {
         ManualCluster old = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
-        old.restartWith(LifecycleWorld.QUICK, new LifecycleRules());
+        old.restartWith(LifecycleWorld.QUICK);
         ClientCalls.wrote(old, new NodeId(1), ManualCluster.delete("k"));
         old.pass(Duration.ofSeconds(10));
         assertThat(old.node(1).storage.content(Table.DUE)).isEmpty();
@@ -232,8 +231,7 @@ class CollectionTest {
 
     @Test
     void aDroppedBucketIsSweptAwayWithItsHintsAlsoOnANodeThatWasAway() {
-        LifecycleWorld sessions =
-                new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld sessions = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         sessions.without(sessions.b, () -> sessions.put("v", null));
         PeerRequest.Replicate late = sessions.copyFrom(sessions.a);
         sessions.without(sessions.c, () -> sessions.changeBuckets(catalog -> catalog.without(3)));
@@ -248,8 +246,7 @@ class CollectionTest {
     /** The sweep may have passed its place, and the record would stay. */
     @Test
     void aMergeThatWaitedDuringADropStoresNothing() {
-        LifecycleWorld sessions =
-                new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld sessions = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         sessions.without(sessions.b, () -> sessions.put("v", null));
         ManualCluster.Node slow = sessions.cluster.node(sessions.b);
         slow.storage.holdReads();

@@ -2,20 +2,15 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
-import dev.quorate.core.ring.SlotTable;
-import dev.quorate.core.version.Sibling;
-import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,110 +19,55 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** For each rule, a sequence of events that chance hardly ever finds. With the rule the deleted value stays gone; without it, it is back. */
 class CollectionTracesTest {
     private enum Trace {
-        G1_A_FALLBACK_STILL_HAS_THE_VALUE(
-                new LifecycleRules() {
-                    @Override
-                    public List<NodeId> witnesses(SlotTable table, KeyHash hash) {
-                        return table.owners(hash.slot(table.log2Slots()));
-                    }
-                },
-                world -> {
-                    Bytes context = world.put("v", null);
-                    world.send(world.d, world.copyFrom(world.a).keptFor(world.b));
-                    world.delete(context);
-                    world.collect();
-                    world.deliverHints();
-                }),
-        G2_AN_OWNER_LOSES_THE_TOMBSTONE_IN_A_CRASH(
-                new LifecycleRules() {
-                    @Override
-                    public boolean asksTwice() {
-                        return false;
-                    }
-                },
-                world -> {
-                    vouchAndCrash(world);
-                    world.nextRing();
-                    world.raiseFloor();
-                }),
-        G3_AN_EMPTY_OWNER_GETS_THE_VALUE_AND_THEN_THE_TOMBSTONE(
-                new LifecycleRules() {
-                    @Override
-                    public BitSet changed(BitSet firstHolding, BitSet secondHolding) {
-                        return new BitSet();
-                    }
-                },
-                world -> {
-                    world.cluster.node(world.b).disconnect();
-                    PeerRequest.Replicate late = putAndDelete(world);
-                    world.cluster.node(world.b).reconnect();
-                    world.askFirstQuestion();
-                    world.send(world.b, late);
-                    repairLateFromB(world);
-                }),
-        G4_AN_OWNER_LOSES_THE_TOMBSTONE_AND_GETS_IT_AGAIN(
-                new LifecycleRules() {
-                    @Override
-                    public boolean isSameProcess(long firstBoot, long boot) {
-                        return true;
-                    }
-                },
-                world -> {
-                    vouchAndCrash(world);
-                    repairLateFromB(world);
-                }),
-        G5_A_FALLBACK_GETS_THE_VALUE_AND_HANDS_IT_OVER(
-                new LifecycleRules() {
-                    @Override
-                    public boolean remembersRemovals() {
-                        return false;
-                    }
-                },
-                world -> {
-                    PeerRequest.Replicate late = putAndDelete(world);
-                    world.askFirstQuestion();
-                    world.nextRing();
-                    passThrough(world, world.d, late);
-                }),
-        G6_A_SUSPENDED_COORDINATOR_REPAIRS(
-                new LifecycleRules() {
-                    @Override
-                    public boolean isBelowFloor(long asOf, long floor) {
-                        return false;
-                    }
-                },
-                world -> {
-                    PeerRequest.Replicate late = putAndDelete(world);
-                    world.collect();
-                    world.send(world.b, late);
-                }),
-        G7_AN_OWNER_HAS_NOT_HEARD_OF_THE_FLOOR(
-                new LifecycleRules() {
-                    @Override
-                    public long commonFloor(long own, long other) {
-                        return own;
-                    }
-                },
-                world -> {
-                    PeerRequest.Replicate late = putAndDelete(world);
-                    world.askFirstQuestion();
-                    world.nextRing();
-                    world.holdHintsAnd(message -> message.request() instanceof PeerRequest.OfTopology);
-                    world.without(world.b, () -> {
-                        long version = world.cluster.committedRing().version().packed();
-                        world.change(edit -> edit.floor(version));
-                    });
-                    world.cluster.pass(Duration.ofSeconds(4));
-                    world.send(world.b, late);
-                }),
+        G1_A_FALLBACK_STILL_HAS_THE_VALUE("G1_ONLY_OWNERS_ARE_ASKED", world -> {
+            Bytes context = world.put("v", null);
+            world.send(world.d, world.copyFrom(world.a).keptFor(world.b));
+            world.delete(context);
+            world.collect();
+            world.deliverHints();
+        }),
+        G2_AN_OWNER_LOSES_THE_TOMBSTONE_IN_A_CRASH("G2_ONE_QUESTION", world -> {
+            vouchAndCrash(world);
+            world.nextRing();
+            world.raiseFloor();
+        }),
+        G3_AN_EMPTY_OWNER_GETS_THE_VALUE_AND_THEN_THE_TOMBSTONE("G3_THE_ANSWERS_MAY_DIFFER", world -> {
+            world.cluster.node(world.b).disconnect();
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.cluster.node(world.b).reconnect();
+            world.askFirstQuestion();
+            world.send(world.b, late);
+            repairLateFromB(world);
+        }),
+        G4_AN_OWNER_LOSES_THE_TOMBSTONE_AND_GETS_IT_AGAIN("G4_ANY_PROCESS_MAY_ANSWER", world -> {
+            vouchAndCrash(world);
+            repairLateFromB(world);
+        }),
+        G5_A_FALLBACK_GETS_THE_VALUE_AND_HANDS_IT_OVER("G5_REMOVALS_ARE_FORGOTTEN", world -> {
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.askFirstQuestion();
+            world.nextRing();
+            passThrough(world, world.d, late);
+        }),
+        G6_A_SUSPENDED_COORDINATOR_REPAIRS("G6_OBJECTS_BELOW_THE_FLOOR_ARE_STORED", world -> {
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.collect();
+            world.send(world.b, late);
+        }),
+        G7_AN_OWNER_HAS_NOT_HEARD_OF_THE_FLOOR("G7_THE_OWN_FLOOR_IS_ENOUGH", world -> {
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.askFirstQuestion();
+            world.nextRing();
+            world.holdHintsAnd(message -> message.request() instanceof PeerRequest.OfTopology);
+            world.without(world.b, () -> {
+                long version = world.cluster.committedRing().version().packed();
+                world.change(edit -> edit.floor(version));
+            });
+            world.cluster.pass(Duration.ofSeconds(4));
+            world.send(world.b, late);
+        }),
         G8_AN_OWNER_IS_READ_UNDER_THE_NEXT_RING_BEFORE_IT_ANSWERS(
-                new LifecycleRules() {
-                    @Override
-                    public long ringToPass(long beforeFirstQuestion) {
-                        return beforeFirstQuestion;
-                    }
-                },
-                world -> {
+                "G8_THE_FLOOR_PASSES_ONLY_THE_LEADERS_RING", world -> {
                     Bytes context = world.put("v", null);
                     world.without(world.b, () -> world.delete(context));
                     world.holdHintsAnd(message -> message.request() instanceof PeerRequest.Vouch
@@ -140,46 +80,32 @@ class CollectionTracesTest {
                     world.raiseFloor();
                     world.send(world.c, repair);
                 }),
-        G9_A_NODE_JOINS_BETWEEN_THE_QUESTIONS(
-                new LifecycleRules() {
-                    @Override
-                    public boolean hasSameMembers(PeerReply.Vouched first, PeerReply.Vouched second) {
-                        return true;
-                    }
-                },
-                world -> {
-                    PeerRequest.Replicate late = putAndDelete(world);
-                    world.askFirstQuestion();
-                    NodeEntry joining = world.cluster.committedRing().node(world.e);
-                    world.change(edit -> edit.node(joining.with(NodeStatus.NORMAL)));
-                    passThrough(world, world.e, late);
-                }),
-        G11_AN_EXPIRED_VALUE_REPLACED_ONE_THAT_STAYS(
-                new LifecycleRules() {
-                    @Override
-                    public long pastEndsSeconds(Bucket bucket, VersionedObject object) {
-                        return object.isDeleted() ? Sibling.NO_EXPIRY : object.endSeconds();
-                    }
-                },
-                world -> {
-                    world.put("v", null);
-                    world.without(world.b, () -> {
-                        world.put("w", Duration.ofSeconds(1));
-                        world.cluster.pass(Duration.ofSeconds(10));
-                    });
-                    world.cluster.pass(Duration.ofSeconds(3));
-                });
+        G9_A_NODE_JOINS_BETWEEN_THE_QUESTIONS("G9_THE_MEMBERS_MAY_CHANGE", world -> {
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.askFirstQuestion();
+            NodeEntry joining = world.cluster.committedRing().node(world.e);
+            world.change(edit -> edit.node(joining.with(NodeStatus.NORMAL)));
+            passThrough(world, world.e, late);
+        }),
+        G11_AN_EXPIRED_VALUE_REPLACED_ONE_THAT_STAYS("G11_AN_EXPIRED_VALUE_IS_FORGOTTEN", world -> {
+            world.put("v", null);
+            world.without(world.b, () -> {
+                world.put("w", Duration.ofSeconds(1));
+                world.cluster.pass(Duration.ofSeconds(10));
+            });
+            world.cluster.pass(Duration.ofSeconds(3));
+        });
 
-        private final LifecycleRules mistake;
+        private final String mistake;
         private final Consumer<LifecycleWorld> events;
 
-        Trace(LifecycleRules mistake, Consumer<LifecycleWorld> events) {
+        Trace(String mistake, Consumer<LifecycleWorld> events) {
             this.mistake = mistake;
             this.events = events;
         }
 
-        List<String> valuesAfterwards(LifecycleRules rules) {
-            LifecycleWorld world = new LifecycleWorld(Bucket.DEFAULT_NAME, LifecycleWorld.QUICK, rules);
+        List<String> valuesAfterwards() {
+            LifecycleWorld world = new LifecycleWorld(Bucket.DEFAULT_NAME, LifecycleWorld.QUICK);
             events.accept(world);
             return world.values();
         }
@@ -223,12 +149,13 @@ class CollectionTracesTest {
     @ParameterizedTest
     @EnumSource
     void theValueStaysDeleted(Trace trace) {
-        assertThat(trace.valuesAfterwards(new LifecycleRules())).isEmpty();
+        assertThat(trace.valuesAfterwards()).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
+    @WithMistakes
     void theValueIsBackWithoutTheRule(Trace trace) {
-        assertThat(trace.valuesAfterwards(trace.mistake)).containsExactly("v");
+        assertThat(Planted.with(trace.mistake, trace::valuesAfterwards)).containsExactly("v");
     }
 }

@@ -3,6 +3,8 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
@@ -12,7 +14,6 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import java.time.Duration;
@@ -165,25 +166,19 @@ class ConditionalWritesTest {
     }
 
     @Test
+    @WithMistakes
     void aRecoveringOwnerDoesNotCount() {
-        LifecycleRules countsAnyway = new LifecycleRules() {
-            @Override
-            public boolean canTellAlone(boolean mayLackWrites) {
-                return true;
-            }
-        };
-        assertThat(afterAnOwnerOfTheFirstWriteWasWiped(new LifecycleRules()))
-                .containsExactly(Contest.ALONE, Contest.UNKNOWN);
-        assertThat(afterAnOwnerOfTheFirstWriteWasWiped(countsAnyway))
-                .as("W4")
+        assertThat(afterAnOwnerOfTheFirstWriteWasWiped()).containsExactly(Contest.ALONE, Contest.UNKNOWN);
+        assertThat(Planted.with(
+                        "W4_A_RECOVERING_OWNER_COUNTS", ConditionalWritesTest::afterAnOwnerOfTheFirstWriteWasWiped))
                 .containsExactly(Contest.ALONE, Contest.ALONE);
     }
 
-    private static List<Contest> afterAnOwnerOfTheFirstWriteWasWiped(LifecycleRules rules) {
+    private static List<Contest> afterAnOwnerOfTheFirstWriteWasWiped() {
         ManualCluster three = new ManualCluster(3, 3, Bucket.BlindWrites.SIBLING, AntiEntropyConfig.DEFAULTS);
         three.commit(edit -> edit.level(Feature.CONDITIONS.level()));
         three.allAdoptTheRing();
-        three.restartWith(LifecycleWorld.QUICK, rules);
+        three.restartWith(LifecycleWorld.QUICK);
         three.pass(Duration.ofSeconds(30));
         three.isolate(3);
         Contest first = contest(ClientCalls.write(three, new NodeId(1), conditional("one", Bytes.EMPTY, 2, null)));

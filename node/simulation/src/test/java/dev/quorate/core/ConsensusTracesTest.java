@@ -18,10 +18,11 @@ import static dev.quorate.simulation.check.RegisterCall.Verb.INCREMENT;
 import static dev.quorate.simulation.check.RegisterCall.Verb.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
@@ -29,7 +30,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,27 +41,29 @@ class ConsensusTracesTest {
     @ParameterizedTest
     @EnumSource
     void theAnswersAreLinearizable(ConsensusMistake mistake) {
-        assertThat(problemAfter(mistake, right -> right)).isEmpty();
+        assertThat(problemAfter(mistake)).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
+    @WithMistakes
     void theMistakeIsCaught(ConsensusMistake mistake) {
-        assertThat(problemAfter(mistake, mistake::plantedIn)).isPresent();
+        assertThat(Planted.with(mistake, () -> problemAfter(mistake))).isPresent();
     }
 
     @Test
+    @WithMistakes
     void aReadOrScanShowsNothingThatACrashCanUndo() {
         for (Consumer<ConsensusWorld> read :
                 List.<Consumer<ConsensusWorld>>of(each -> each.call(B, GET), each -> each.scan(D))) {
-            assertThat(problemAfterUnsyncedRead(read, right -> right)).isEmpty();
-            assertThat(problemAfterUnsyncedRead(read, ConsensusMistake.P3_VOTES_ARE_NOT_SYNCED::plantedIn))
+            assertThat(problemAfterUnsyncedRead(read)).isEmpty();
+            assertThat(Planted.with(ConsensusMistake.P3_VOTES_ARE_NOT_SYNCED, () -> problemAfterUnsyncedRead(read)))
                     .isPresent();
         }
     }
 
-    private Optional<String> problemAfterUnsyncedRead(Consumer<ConsensusWorld> read, UnaryOperator<SafetyRules> rules) {
-        world = new ConsensusWorld(3, rules);
+    private Optional<String> problemAfterUnsyncedRead(Consumer<ConsensusWorld> read) {
+        world = new ConsensusWorld(3);
         world.call(A, PUT);
         world.nodes().forEach(node -> node.storage.holdSyncs());
         world.callUnheard(A, world.begin(PUT));
@@ -71,8 +73,8 @@ class ConsensusTracesTest {
         return world.problem();
     }
 
-    private Optional<String> problemAfter(ConsensusMistake mistake, UnaryOperator<SafetyRules> rules) {
-        world = new ConsensusWorld(mistake == ConsensusMistake.P2_TWO_OF_FIVE_ARE_A_MAJORITY ? 5 : 3, rules);
+    private Optional<String> problemAfter(ConsensusMistake mistake) {
+        world = new ConsensusWorld(mistake == ConsensusMistake.P2_TWO_OF_FIVE_ARE_A_MAJORITY ? 5 : 3);
         world.makeRivals();
         traceOf(mistake).run();
         return world.problem();

@@ -18,7 +18,6 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
@@ -31,7 +30,6 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.core.version.Ballots;
-import dev.quorate.core.version.VersionRules;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Verb;
 import dev.quorate.simulation.check.RegisterHistory;
@@ -94,7 +92,6 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
             32 << 20,
             Duration.ofDays(14));
 
-    private final UnaryOperator<SafetyRules> mistake;
     private final Bucket bucket;
     private final RegisterHistory history = new RegisterHistory();
     private final List<SimMessage> parked = new ArrayList<>();
@@ -103,9 +100,12 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
     private RingState committed;
     private long events;
 
-    ConsensusWorld(int owners, UnaryOperator<SafetyRules> mistake) {
+    ConsensusWorld(int owners) {
+        this(owners, Feature.LATEST_LEVEL);
+    }
+
+    ConsensusWorld(int owners, int level) {
         super(7);
-        this.mistake = mistake;
         int majority = owners / 2 + 1;
         this.bucket = new Bucket(
                         Bucket.DEFAULT_NAME,
@@ -121,7 +121,7 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
                 .withType(BucketType.LINEARIZABLE, FIRST_VERSION);
         List<Member> members = CoreNode.members(E);
         List<NodeId> row = members.stream().limit(owners).map(Member::id).toList();
-        committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)), List.of(), Feature.LATEST_LEVEL);
+        committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)), List.of(), level);
         members.forEach(member -> add(new Node(member.id())));
         lose(message -> parking.stream().anyMatch(which -> which.test(message)) && parked.add(message));
         // Until all have their full shares, and so agree on the order of the owners.
@@ -337,7 +337,6 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
     final class Node extends CoreNode {
         Node(NodeId id) {
             super(ConsensusWorld.this, id, committed);
-            plantedRules = mistake.apply(new SafetyRules(new VersionRules((kept, dropped) -> {})));
         }
 
         @Override

@@ -1,16 +1,13 @@
 package dev.quorate.core;
 
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.NodeServices;
-import dev.quorate.core.replica.HintRules;
-import dev.quorate.core.replica.LifecycleRules;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Capacity;
-import dev.quorate.core.topology.RegisterRules;
+import dev.quorate.core.storage.Table;
 import dev.quorate.simulation.world.OwnClocks;
 import dev.quorate.simulation.world.Receiver;
 import dev.quorate.simulation.world.TestNode;
@@ -24,13 +21,8 @@ public abstract class CoreNode extends TestNode {
     /** The hash seed and the cluster key. */
     static final Bytes SECRET = Bytes.owning(new byte[16]);
 
-    /** Otherwise a new cluster would exchange messages before a test has begun. */
-    private static final RegisterRules VOTERS_THAT_NEED_NOT_BE_REMINDED = new RegisterRules() {
-        @Override
-        public boolean forgetfulVotersAbstain() {
-            return false;
-        }
-    };
+    /** What an acceptor stores when it knows that it has never voted: no ballot, and no mark of a lost memory. */
+    private static final Bytes NEVER_VOTED = Bytes.owning(new byte[17]);
 
     /** Of the present process. */
     public Capacity capacity;
@@ -38,11 +30,8 @@ public abstract class CoreNode extends TestNode {
     /** The ring that it adopted last, with which its next process starts. */
     RingState ring;
 
-    /** If set, its next process has these rules in place of all others. */
-    SafetyRules plantedRules;
-
     /** By which its next process finds the time. Most tests are about the rules that bear clocks which differ. */
-    ClockRules clockRules = new OwnClocks();
+    Electorate electorate = new OwnClocks();
 
     private final RingState firstRing;
     private NodeCore core;
@@ -52,6 +41,8 @@ public abstract class CoreNode extends TestNode {
         super(testbed, id);
         this.ring = ring;
         this.firstRing = ring;
+        // Otherwise the voters of a new cluster would recall their votes from each other before a test has begun.
+        storage.preset(Table.META, Bytes.utf8("ring-promised"), NEVER_VOTED);
     }
 
     /** Its next process starts with an empty disk and the first ring. */
@@ -65,30 +56,10 @@ public abstract class CoreNode extends TestNode {
     /** The voters, as a new process reaches them. */
     abstract TestRegister register(NodeServices whole);
 
-    LifecycleRules lifecycleRules() {
-        return new LifecycleRules();
-    }
-
     @Override
     protected final Receiver run(NodeEnvironment ports) {
-        SafetyRules rules =
-                new SafetyRules(
-                        SafetyRules.production(ports.metrics(), Runnable::run).versions(), new HintRules()) {
-                    @Override
-                    public LifecycleRules lifecycle() {
-                        return lifecycleRules();
-                    }
-                };
         capacity = ports.capacity();
-        core = new NodeCore(
-                config(),
-                NodeAssembly.of(
-                        config(),
-                        List.of(ports),
-                        plantedRules == null ? rules : plantedRules,
-                        VOTERS_THAT_NEED_NOT_BE_REMINDED,
-                        clockRules,
-                        this::register));
+        core = new NodeCore(config(), NodeAssembly.of(config(), List.of(ports), electorate, this::register));
         core.whole().ring().onChange((before, now) -> ring = now);
         started = core.start().toCompletableFuture();
         return Receiver.of(core.router());

@@ -12,19 +12,18 @@ import static dev.quorate.simulation.check.RegisterCall.Verb.GET;
 import static dev.quorate.simulation.check.RegisterCall.Verb.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ErasureStep;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.LostKeys;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
@@ -35,7 +34,6 @@ import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.core.version.Ballots;
-import dev.quorate.core.version.VersionRules;
 import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,38 +54,29 @@ class DamagedBlocksTest {
 
     @ParameterizedTest
     @EnumSource
-    void theAnswersAreRightOnlyWithEachStep(ErasureStep step) {
-        assertThat(problemAfterTraceOf(step, without(null))).isEmpty();
-        assertThat(problemAfterTraceOf(step, without(step))).isPresent();
+    @WithMistakes
+    void theAnswersAreRightOnlyWithEachStep(ErasureMistake mistake) {
+        assertThat(problemAfterTraceOf(mistake)).isEmpty();
+        assertThat(Planted.with(mistake, () -> problemAfterTraceOf(mistake))).isPresent();
     }
 
-    private static SafetyRules without(ErasureStep missing) {
-        return new SafetyRules(new VersionRules((kept, dropped) -> {})) {
-            @Override
-            public boolean takes(ErasureStep step) {
-                return step != missing;
-            }
+    private Optional<String> problemAfterTraceOf(ErasureMistake mistake) {
+        return switch (mistake) {
+            case R7_OWNED_SLOTS_DO_NOT_RECOVER -> problemAfter(3, this::aVoterIsAskedBeforeItHasRecovered);
+            case R7_RECEIVED_SLOTS_DO_NOT_RECOVER -> problemAfter(3, this::aMoveEndsAfterItsReceiverLostTheRecord);
+            case R7_MOVES_GO_ON ->
+                problemAfter(1, this::aReceiverLosesTheOnlyRecordBeforeTheFlip).or(this::recordLeftBehind);
+            case R7_LEAVES_STAY_VALID -> problemAfter(3, this::aVoterRecovers);
+            case R7_AN_EARLIER_EXCHANGE_COUNTS -> problemAfter(3, this::anExchangeOutlastsTheErasure);
+            case R7_ROUNDS_GO_ON -> problemAfter(3, this::aCoordinatorLosesItsRecordDuringAnAccept);
+            case R7_THE_REMOVAL_IS_NOT_LOGGED -> aMemberErasesBetweenTheQuestionsOfACollection();
+            case R7_THE_LOSS_IS_NOT_NOTED -> problemAfter(1, this::theOnlyOwnerLosesItsRecord);
+            case R7_THE_ERASURE_DOES_NOT_WAIT_FOR_THE_SYNC -> problemAfter(3, this::aVoterLosesPowerDuringTheRepair);
         };
     }
 
-    private Optional<String> problemAfterTraceOf(ErasureStep step, SafetyRules rules) {
-        return switch (step) {
-            case RECOVER_SLOTS -> problemAfter(3, rules, this::aVoterIsAskedBeforeItHasRecovered);
-            case RECOVER_RECEIVED_SLOTS -> problemAfter(3, rules, this::aMoveEndsAfterItsReceiverLostTheRecord);
-            case RESTART_MOVES ->
-                problemAfter(1, rules, this::aReceiverLosesTheOnlyRecordBeforeTheFlip)
-                        .or(this::recordLeftBehind);
-            case INVALIDATE_LEAVES -> problemAfter(3, rules, this::aVoterRecovers);
-            case DISCOUNT_EXCHANGES -> problemAfter(3, rules, this::anExchangeOutlastsTheErasure);
-            case END_ROUNDS -> problemAfter(3, rules, this::aCoordinatorLosesItsRecordDuringAnAccept);
-            case LOG_REMOVAL -> aMemberErasesBetweenTheQuestionsOfACollection(rules);
-            case NOTE_LOSS -> problemAfter(1, rules, this::theOnlyOwnerLosesItsRecord);
-            case SYNC_FIRST -> problemAfter(3, rules, this::aVoterLosesPowerDuringTheRepair);
-        };
-    }
-
-    private Optional<String> problemAfter(int owners, SafetyRules rules, Runnable trace) {
-        world = new ConsensusWorld(owners, usual -> rules);
+    private Optional<String> problemAfter(int owners, Runnable trace) {
+        world = new ConsensusWorld(owners);
         world.makeRivals();
         trace.run();
         return world.problem();
@@ -192,9 +181,8 @@ class DamagedBlocksTest {
     }
 
     /** The member may have received the value and sent it on meanwhile, so its two answers prove nothing (rules.md G5). */
-    private static Optional<String> aMemberErasesBetweenTheQuestionsOfACollection(SafetyRules rules) {
+    private static Optional<String> aMemberErasesBetweenTheQuestionsOfACollection() {
         MergingWorld keys = new MergingWorld(BucketType.LATEST);
-        keys.plant(rules);
         keys.putAt(keys.a, "v");
         keys.deleteAt(keys.a);
         keys.askFirstQuestion();
@@ -221,7 +209,7 @@ class DamagedBlocksTest {
 
     @Test
     void aTermEndsWithTheErasure() {
-        world = new ConsensusWorld(3, usual -> usual);
+        world = new ConsensusWorld(3);
         world.call(A, PUT);
         damage(A);
         List<Ballots> sent = new ArrayList<>();
@@ -256,7 +244,7 @@ class DamagedBlocksTest {
 
     @Test
     void aSlotWithLostKeysMovesOnlyAfterTheLossIsAccepted() {
-        world = new ConsensusWorld(1, usual -> usual);
+        world = new ConsensusWorld(1);
         world.call(A, PUT);
         world.node(A).storage.damageBlock();
         world.beginMoveFromAToD();
@@ -269,7 +257,7 @@ class DamagedBlocksTest {
 
     @Test
     void lostKeysAreNotCopiedToAddedOwnersAsAbsent() {
-        GrowthWorld growing = new GrowthWorld(1, new GrowthRules());
+        GrowthWorld growing = new GrowthWorld(1);
         assertThat(growing.acknowledges(5, "k")).isTrue();
         growing.node(5).storage.damageBlock();
         growing.raiseTo(3);
@@ -282,7 +270,7 @@ class DamagedBlocksTest {
 
     @Test
     void anAddedOwnerCopiesAgainWhatItHasErased() {
-        GrowthWorld growing = new GrowthWorld(1, new GrowthRules());
+        GrowthWorld growing = new GrowthWorld(1);
         assertThat(growing.acknowledges(5, "k")).isTrue();
         growing.hold(message -> !message.isRequest() && message.request() instanceof PeerRequest.SyncRange);
         growing.raiseTo(5);

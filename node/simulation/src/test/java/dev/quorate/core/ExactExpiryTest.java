@@ -10,6 +10,8 @@ import static dev.quorate.core.ConsensusWorld.E;
 import static dev.quorate.core.ConsensusWorld.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
@@ -20,9 +22,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.RingState;
 import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ class ExactExpiryTest {
     private static final OptionalInt NONE = OptionalInt.empty();
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private ConsensusWorld world = new ConsensusWorld(3, right -> right);
+    private ConsensusWorld world = new ConsensusWorld(3);
 
     @Test
     void readsScansAndConditionsFindAValueUntilItsLastMillisecond() {
@@ -72,11 +72,14 @@ class ExactExpiryTest {
     }
 
     @Test
+    @WithMistakes
     void aValueDoesNotReturnWithinItsLastSecondUnlessItsExpiryIsOnlyHidden() {
         assertThat(returnsOnASlowerClock()).isFalse();
 
-        world = new ConsensusWorld(3, ConsensusMistake.P10_EXPIRED_VALUES_ARE_ONLY_HIDDEN::plantedIn);
-        assertThat(returnsOnASlowerClock()).isTrue();
+        Planted.during(ConsensusMistake.P10_EXPIRED_VALUES_ARE_ONLY_HIDDEN.name(), () -> {
+            world = new ConsensusWorld(3);
+            assertThat(returnsOnASlowerClock()).isTrue();
+        });
     }
 
     private boolean returnsOnASlowerClock() {
@@ -152,12 +155,7 @@ class ExactExpiryTest {
 
     @Test
     void belowLevelEightExpiriesAreWholeSecondsAndTheNewOptionsAreRefused() {
-        world = new ConsensusWorld(3, right -> new SafetyRules(right.versions()) {
-            @Override
-            public boolean allows(RingState ring, Feature feature) {
-                return feature.level() < Feature.EXACT_EXPIRY.level();
-            }
-        });
+        world = new ConsensusWorld(3, Feature.EXACT_EXPIRY.level() - 1);
         world.pass(Duration.ofMillis(1250 - now() % 1000));
 
         answer(write(D, put(Duration.ofMillis(100), null, Bytes.EMPTY)));

@@ -2,6 +2,8 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
@@ -9,11 +11,9 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Dot;
-import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
@@ -102,7 +102,7 @@ class ExpiryTest {
 
     @Test
     void aTouchThatReadsFewerThanWOwnersFailsWhileOnlyThoseHaveTheExpiry() {
-        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK);
         sessions.put("v", Duration.ofSeconds(5));
         sessions.cluster.isolate(sessions.a.number());
         ClientCalls.failure(sessions.get(sessions.a, 1, LIFE));
@@ -140,7 +140,7 @@ class ExpiryTest {
 
     @Test
     void aTouchFailsIfTooFewOwnersStoreIt() {
-        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK);
         sessions.put("v", Duration.ofSeconds(5));
         sessions.cluster.isolate(sessions.a.number());
 
@@ -150,7 +150,7 @@ class ExpiryTest {
 
     @Test
     void livesOutsideTheLimitsAreRefused() {
-        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK);
         for (Duration life : List.of(
                 Duration.ZERO,
                 Duration.ofSeconds(-1),
@@ -174,7 +174,7 @@ class ExpiryTest {
 
     @Test
     void withALongestLifeNodesForgetWhileAMemberIsAway() {
-        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK);
         sessions.cluster.node(sessions.b).disconnect();
         sessions.put("v", null);
         sessions.cluster.pass(LifecycleWorld.LONGEST_LIFE);
@@ -186,19 +186,15 @@ class ExpiryTest {
     }
 
     @Test
+    @WithMistakes
     void touchesEndAtTheLongestLife() {
-        LifecycleRules endless = new LifecycleRules() {
-            @Override
-            public long latestExpiry(Bucket bucket, int writtenSeconds) {
-                return Sibling.NO_EXPIRY;
-            }
-        };
-        assertThat(afterTouchesOnACutOffOwner(new LifecycleRules())).isEmpty();
-        assertThat(afterTouchesOnACutOffOwner(endless)).as("E4").containsExactly("v");
+        assertThat(afterTouchesOnACutOffOwner()).isEmpty();
+        assertThat(Planted.with("E4_TOUCHES_NEVER_END", ExpiryTest::afterTouchesOnACutOffOwner))
+                .containsExactly("v");
     }
 
-    private static List<String> afterTouchesOnACutOffOwner(LifecycleRules rules) {
-        LifecycleWorld world = sessions(LifecycleWorld.QUICK, rules);
+    private static List<String> afterTouchesOnACutOffOwner() {
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK);
         Bytes context = world.put("v", LIFE);
         world.without(world.b, () -> world.delete(context));
         world.cluster.isolate(world.b.number());
@@ -210,20 +206,16 @@ class ExpiryTest {
     }
 
     @Test
+    @WithMistakes
     void aTombstoneOutlivesTheValueOfAClockThatWasAhead() {
-        LifecycleRules byOwnTime = new LifecycleRules() {
-            @Override
-            public long pastEndsSeconds(Bucket bucket, VersionedObject object) {
-                return object.secondsOf(object.siblings().get(0)) + 1L + bucket.longestLifeSeconds();
-            }
-        };
-        assertThat(afterAClockWasAhead(new LifecycleRules())).isEmpty();
-        assertThat(afterAClockWasAhead(byOwnTime)).as("E5").containsExactly("v");
+        assertThat(afterAClockWasAhead()).isEmpty();
+        assertThat(Planted.with("E5_THE_OWN_TIME_ENDS_THE_PAST", ExpiryTest::afterAClockWasAhead))
+                .containsExactly("v");
     }
 
     @Test
     void anOwnerWhoseClockIsFarAheadDoesNotAcknowledgeWhatItWouldForget() {
-        LifecycleWorld world = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK);
         world.without(world.b, () -> world.put("v", LIFE));
         PeerRequest.Replicate repair = world.copyFrom(world.a);
         PeerRequest.Replicate write =
@@ -236,7 +228,7 @@ class ExpiryTest {
 
     @Test
     void aMergeThatWaitedForItsReadWhileTheTimeJumpedStoresNothingForgettable() {
-        LifecycleWorld world = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK);
         world.without(world.b, () -> world.put("v", LIFE));
         world.cluster.node(world.b).storage.holdReads();
         List<PeerReply> replies = world.send(world.b, world.copyFrom(world.a));
@@ -247,8 +239,8 @@ class ExpiryTest {
         assertThat(world.cluster.node(world.b).storage.content(Table.DATA)).isEmpty();
     }
 
-    private static List<String> afterAClockWasAhead(LifecycleRules rules) {
-        LifecycleWorld world = sessions(LifecycleWorld.QUICK, rules);
+    private static List<String> afterAClockWasAhead() {
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK);
         long nowMillis = wallMillis(world);
         world.cluster.setWallMillis(nowMillis + 3_600_000);
         Bytes context = world.put("v", LIFE);
@@ -275,7 +267,7 @@ class ExpiryTest {
     }
 
     private static List<String> onAClockThatIsBehind(LifecycleConfig times) {
-        LifecycleWorld world = sessions(times, new LifecycleRules());
+        LifecycleWorld world = sessions(times);
         Bytes context = world.put("v", null);
         // All nodes share one clock here, so b runs only while that shows its time.
         world.cluster.node(world.b).crash();
@@ -291,7 +283,7 @@ class ExpiryTest {
         return world.replica(world.a).node().clock().wallMillis();
     }
 
-    private static LifecycleWorld sessions(LifecycleConfig times, LifecycleRules rules) {
-        return new LifecycleWorld(LifecycleWorld.SESSIONS, times, rules);
+    private static LifecycleWorld sessions(LifecycleConfig times) {
+        return new LifecycleWorld(LifecycleWorld.SESSIONS, times);
     }
 }

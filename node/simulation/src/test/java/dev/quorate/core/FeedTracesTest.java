@@ -5,6 +5,8 @@ import static dev.quorate.core.FeedWorld.MARGIN_SECONDS;
 import static dev.quorate.core.FeedWorld.RETENTION_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Move;
@@ -22,9 +24,10 @@ class FeedTracesTest {
 
     @ParameterizedTest
     @EnumSource
+    @WithMistakes
     void thePromiseHoldsOnlyWithoutTheMistake(FeedMistake mistake) {
-        assertThat(holds(mistake, new FeedWorld(null))).as("with the rule").isTrue();
-        assertThat(holds(mistake, new FeedWorld(mistake.rules())))
+        assertThat(holds(mistake, new FeedWorld())).as("with the rule").isTrue();
+        assertThat(Planted.with(mistake, () -> holds(mistake, new FeedWorld())))
                 .as("with the mistake")
                 .isFalse();
     }

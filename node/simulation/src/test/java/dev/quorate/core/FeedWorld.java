@@ -16,10 +16,8 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ChangeFeed;
@@ -68,8 +66,7 @@ final class FeedWorld {
     int events;
     private final long foundedHybridTime;
 
-    /** @param rules null for those of production */
-    FeedWorld(SafetyRules rules) {
+    FeedWorld() {
         List<Member> members = CoreNode.members(5);
         cluster = new ManualCluster(
                 RingState.of(
@@ -79,12 +76,10 @@ final class FeedWorld {
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 new AntiEntropyConfig(true, NEVER, SOON, SOON, TIMEOUT, 4, 50_000, 32L << 20, NEVER),
                 ReplicationConfig.DEFAULTS);
-        cluster.nodes().forEach(node -> node.plantedRules = rules);
         Duration margin = Duration.ofSeconds(MARGIN_SECONDS);
         cluster.restartWith(
                 new LifecycleConfig(margin, NEVER, Duration.ofSeconds(1), Duration.ofSeconds(8), NEVER, margin)
-                        .withMaxChangeLogBytes(LOG_BYTES),
-                new LifecycleRules());
+                        .withMaxChangeLogBytes(LOG_BYTES));
         List<NodeId> owners = cluster.owners(KEY);
         a = cluster.node(owners.get(0));
         b = cluster.node(owners.get(1));

@@ -2,8 +2,8 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
@@ -23,7 +23,7 @@ class FixedExpiryAtStartTest {
                 + Duration.ofDays(3600).toMillis();
         world.cluster.isolate(world.a.number());
         var node = world.cluster.node(world.a);
-        node.clockRules = new ClockRules();
+        node.electorate = Electorate.ALL_MEMBERS;
         node.clockAhead = Duration.ofDays(-365);
         node.start();
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients, links and operators see while the replicas are raised. */
 class GrowthTest {
-    private static final GrowthRules RULES = new GrowthRules();
     private static final ClientWrite SLOPPY = new ClientWrite(
             "",
             Bytes.utf8("k"),
@@ -46,7 +44,7 @@ class GrowthTest {
             Mode.SLOPPY);
 
     private static GrowthWorld copying(int from, int to) {
-        GrowthWorld world = new GrowthWorld(from, RULES);
+        GrowthWorld world = new GrowthWorld(from);
         world.pauseTransfers(true);
         world.raiseTo(to);
         return world;
@@ -54,7 +52,7 @@ class GrowthTest {
 
     @Test
     void aStaleCoordinatorSendsTheSameWriteUnderBothQuorums() {
-        GrowthWorld world = new GrowthWorld(3, RULES);
+        GrowthWorld world = new GrowthWorld(3);
         world.keepStale(5);
         world.raiseTo(5);
         world.dropHeld();
@@ -66,7 +64,7 @@ class GrowthTest {
 
     @Test
     void aStaleNodeForwardsTheLevelAndNotItsOldNumber() {
-        GrowthWorld world = new GrowthWorld(3, 1, Bucket.Repair.ASYNC, RULES);
+        GrowthWorld world = new GrowthWorld(3, 1, Bucket.Repair.ASYNC);
         world.keepStale(2);
         world.raiseTo(3);
         world.awaitEnd();
@@ -166,7 +164,7 @@ class GrowthTest {
 
     @Test
     void aNewOwnerReportsTheKeysAndBytesThatItHasFetched() {
-        GrowthWorld world = new GrowthWorld(3, RULES);
+        GrowthWorld world = new GrowthWorld(3);
         assertThat(world.acknowledges(5, "k")).isTrue();
         world.isolate(5);
         world.raiseTo(5);
@@ -180,7 +178,7 @@ class GrowthTest {
 
     @Test
     void aDamagedRecordIsNotCopiedAsAnAbsence() {
-        GrowthWorld world = new GrowthWorld(1, RULES);
+        GrowthWorld world = new GrowthWorld(1);
         assertThat(world.acknowledges(5, "k")).isTrue();
         world.node(5).storage.damageData();
 
@@ -196,7 +194,7 @@ class GrowthTest {
     @ParameterizedTest
     @CsvSource({"1", "3"})
     void cancellingPurgesTheAddedCopiesEvenOnNodesThatWereDown(int width) {
-        GrowthWorld world = new GrowthWorld(width, 1, Bucket.Repair.ASYNC, RULES);
+        GrowthWorld world = new GrowthWorld(width, 1, Bucket.Repair.ASYNC);
         world.raiseTo(3);
         IntStream.range(0, 8)
                 .forEach(key -> assertThat(world.acknowledges(5, "k" + key)).isTrue());
@@ -246,7 +244,7 @@ class GrowthTest {
 
     @Test
     void aFallbackThatOwnsTheSlotButNotTheBucketDropsADeliveredHint() {
-        GrowthWorld world = new GrowthWorld(1, RULES);
+        GrowthWorld world = new GrowthWorld(1);
         world.raiseTo(5, 2);
         world.awaitEnd();
         world.isolate(5);

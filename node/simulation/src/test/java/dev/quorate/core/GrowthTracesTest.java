@@ -2,13 +2,14 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.node.GrowthRules;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.simulation.GrowthMistake;
 import java.time.Duration;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,8 +20,9 @@ class GrowthTracesTest {
 
     @ParameterizedTest
     @EnumSource
+    @WithMistakes
     void aReadIsStaleWithTheMistakeAndOnlyWithIt(GrowthMistake mistake) {
-        Predicate<GrowthRules> trace = switch (mistake) {
+        Supplier<Boolean> trace = switch (mistake) {
             case H1_ONLY_THE_OLD_QUORUM -> this::onlyTheOldOwnerGetsAWriteAfterTheCopy;
             case H1_ONLY_THE_NEW_QUORUM -> this::mostOldOwnersAreCutOffDuringTheCopy;
             case H1_REPAIR_OF_THE_READERS_ONLY -> this::aBlockingReadShowsAnUnfinishedWrite;
@@ -31,14 +33,12 @@ class GrowthTracesTest {
                 this::theOldOwnerMissesTheSwitch;
         };
 
-        assertThat(trace.test(new GrowthRules()))
-                .as("stale without the mistake")
-                .isFalse();
-        assertThat(trace.test(mistake.rules())).as("stale with the mistake").isTrue();
+        assertThat(trace.get()).as("stale without the mistake").isFalse();
+        assertThat(Planted.with(mistake, trace)).as("stale with the mistake").isTrue();
     }
 
-    private boolean onlyTheOldOwnerGetsAWriteAfterTheCopy(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(1, rules);
+    private boolean onlyTheOldOwnerGetsAWriteAfterTheCopy() {
+        GrowthWorld world = new GrowthWorld(1);
         world.raiseTo(3);
         world.awaitCopies();
         world.hold(message -> message.request() instanceof PeerRequest.Replicate);
@@ -48,15 +48,15 @@ class GrowthTracesTest {
         return acknowledged && world.misses(1, "k");
     }
 
-    private boolean mostOldOwnersAreCutOffDuringTheCopy(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(3, rules);
+    private boolean mostOldOwnersAreCutOffDuringTheCopy() {
+        GrowthWorld world = new GrowthWorld(3);
         world.raiseTo(5);
         world.isolate(4, 5);
         return world.acknowledges(3, "k") && world.misses(5, "k");
     }
 
-    private boolean aBlockingReadShowsAnUnfinishedWrite(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(1, 1, Bucket.Repair.BLOCKING, rules);
+    private boolean aBlockingReadShowsAnUnfinishedWrite() {
+        GrowthWorld world = new GrowthWorld(1, 1, Bucket.Repair.BLOCKING);
         world.raiseTo(3);
         world.awaitCopies();
         world.hold(message -> message.request() instanceof PeerRequest.Replicate);
@@ -68,8 +68,8 @@ class GrowthTracesTest {
         return world.misses(1, "k");
     }
 
-    private boolean anOldOwnerHasMissedAWrite(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(3, rules);
+    private boolean anOldOwnerHasMissedAWrite() {
+        GrowthWorld world = new GrowthWorld(3);
         world.hold(message -> message.to().number() == 3);
         assertThat(world.acknowledges(5, "k")).isTrue();
         world.dropHeld();
@@ -79,8 +79,8 @@ class GrowthTracesTest {
         return world.misses(1, "k");
     }
 
-    private boolean theOldOwnerDoesNotLearnOfTheGrowth(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(1, rules);
+    private boolean theOldOwnerDoesNotLearnOfTheGrowth() {
+        GrowthWorld world = new GrowthWorld(1);
         world.keepStale(5);
         world.raiseTo(3);
         world.pass(LONG_ENOUGH_FOR_ALL_PHASES);
@@ -91,8 +91,8 @@ class GrowthTracesTest {
         return world.misses(1, "k");
     }
 
-    private boolean aWriteWaitsForItsRecordThroughAllPhases(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(1, rules);
+    private boolean aWriteWaitsForItsRecordThroughAllPhases() {
+        GrowthWorld world = new GrowthWorld(1);
         world.node(5).storage.holdReads();
         var write = world.put(5, "k");
         world.raiseTo(3);
@@ -103,8 +103,8 @@ class GrowthTracesTest {
         return world.misses(1, "k");
     }
 
-    private boolean theOldOwnerMissesTheSwitch(GrowthRules rules) {
-        GrowthWorld world = new GrowthWorld(1, rules);
+    private boolean theOldOwnerMissesTheSwitch() {
+        GrowthWorld world = new GrowthWorld(1);
         world.raiseTo(3);
         world.awaitCopies();
         world.isolate(5);

@@ -9,7 +9,6 @@ import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
@@ -29,9 +28,7 @@ import dev.quorate.core.topology.PlanOutcome;
 import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.core.transfer.TransferConfig;
-import dev.quorate.simulation.GrowthSubject;
 import dev.quorate.simulation.world.Receiver;
-import dev.quorate.simulation.world.Subject;
 import dev.quorate.simulation.world.TestNode;
 import dev.quorate.simulation.world.Testbed;
 import java.time.Duration;
@@ -75,7 +72,7 @@ final class GrowthWorld extends Testbed<GrowthWorld.Node> {
                     LinkConfig.DEFAULTS,
                     Duration.ZERO,
                     LifecycleConfig.DEFAULTS);
-            core = new NodeCore(config, List.of(ports), subject.rules(ports.metrics()), subject.registerRules());
+            core = new NodeCore(config, List.of(ports));
             ClientCalls.begun(core.start().toCompletableFuture());
             return Receiver.of(core.router());
         }
@@ -83,13 +80,12 @@ final class GrowthWorld extends Testbed<GrowthWorld.Node> {
 
     private final RingState first;
     private final Bucket bucket;
-    private final Subject subject;
 
-    GrowthWorld(int n, GrowthRules rules) {
-        this(n, n, Bucket.Repair.ASYNC, rules);
+    GrowthWorld(int n) {
+        this(n, n, Bucket.Repair.ASYNC);
     }
 
-    GrowthWorld(int width, int n, Bucket.Repair repair, GrowthRules rules) {
+    GrowthWorld(int width, int n, Bucket.Repair repair) {
         super(7);
         List<NodeId> row = IntStream.range(0, width)
                 .mapToObj(position -> new NodeId(5 - position))
@@ -107,7 +103,6 @@ final class GrowthWorld extends Testbed<GrowthWorld.Node> {
                 Mode.STRICT,
                 repair,
                 Bytes.EMPTY);
-        this.subject = new GrowthSubject(rules);
         first.nodes().keySet().forEach(id -> add(new Node(id)));
         lose(message -> message.request() instanceof PeerRequest.AskHintCredits);
         pass(Duration.ofSeconds(3));

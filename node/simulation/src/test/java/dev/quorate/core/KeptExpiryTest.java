@@ -10,7 +10,6 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
@@ -76,7 +75,7 @@ class KeptExpiryTest {
     @ParameterizedTest
     @ValueSource(longs = {3_000_000_000_000L, ExpiryTimes.NEVER})
     void theBucketsLongestLifeStillApplies(long kept) {
-        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         ClientCalls.answer(put(world.bucket, "v", kept));
 
         world.cluster.pass(LifecycleWorld.LONGEST_LIFE);

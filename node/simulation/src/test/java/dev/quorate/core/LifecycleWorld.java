@@ -13,7 +13,6 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
@@ -60,20 +59,20 @@ class LifecycleWorld {
     final NodeId e = new NodeId(5);
 
     LifecycleWorld() {
-        this(Bucket.DEFAULT_NAME, QUICK, new LifecycleRules());
+        this(Bucket.DEFAULT_NAME, QUICK);
     }
 
-    LifecycleWorld(String bucket, LifecycleConfig times, LifecycleRules rules) {
-        this(bucket, times, rules, bucket(SESSIONS, 3, 3, (int) LONGEST_LIFE.toSeconds()));
+    LifecycleWorld(String bucket, LifecycleConfig times) {
+        this(bucket, times, bucket(SESSIONS, 3, 3, (int) LONGEST_LIFE.toSeconds()));
     }
 
     /** @param third the bucket with the id 3 */
-    LifecycleWorld(String bucket, LifecycleConfig times, LifecycleRules rules, Bucket third) {
+    LifecycleWorld(String bucket, LifecycleConfig times, Bucket third) {
         List<Member> members = CoreNode.members(5);
         this.bucket = bucket;
         this.cluster = new ManualCluster(RingState.of(
                 SlotAllocator.initial(members.subList(0, 4), 3, 3), members.subList(4, 5), Feature.LATEST_LEVEL));
-        cluster.restartWith(times, rules);
+        cluster.restartWith(times);
         changeBuckets(catalog -> catalog.with(third));
         List<NodeId> owners = replica(new NodeId(1)).ownership().owners(key(), hash());
         this.a = owners.get(0);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a node concludes about itself, and what coordinators do while the first owner of a linearizable key is half alive. */
 class LimpingTest {
-    private final ConsensusWorld world = new ConsensusWorld(3, right -> right);
+    private final ConsensusWorld world = new ConsensusWorld(3);
     private Bytes context;
 
     @BeforeEach

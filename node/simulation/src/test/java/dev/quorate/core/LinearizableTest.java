@@ -50,7 +50,7 @@ class LinearizableTest {
     private static final Duration MILLI = Duration.ofMillis(1);
     private static final OptionalInt NONE = OptionalInt.empty();
 
-    private ConsensusWorld world = new ConsensusWorld(3, right -> right);
+    private ConsensusWorld world = new ConsensusWorld(3);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -75,7 +75,7 @@ class LinearizableTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5})
     void sixtyFourClientsIncrementOneKeyOverTwoThousandTimesASecond(int owners) {
-        world = new ConsensusWorld(owners, right -> right);
+        world = new ConsensusWorld(owners);
         takeRealisticTimes();
         List<Result<ClientAnswer>> results = new ArrayList<>();
         IntStream.range(0, 64).forEach(client -> keepIncrementing(1 + client % E, 40, results));

@@ -84,7 +84,7 @@ class LostTablesTest {
 
     @Test
     void aDamagedBlockDoesNotHoldUpTheRebuildAndItsRecordsComeBack() {
-        FeedWorld world = new FeedWorld(null);
+        FeedWorld world = new FeedWorld();
         world.put(FeedWorld.KEY, "1");
         KeyHash damaged = KeyHash.fromBytes(
                 world.a.storage.content(Table.DATA).keySet().iterator().next());
@@ -99,7 +99,7 @@ class LostTablesTest {
     }
 
     private static FeedWorld afterAllLogsAreLost(boolean told) {
-        FeedWorld world = new FeedWorld(null);
+        FeedWorld world = new FeedWorld();
         world.storeFor(60, world.a, world.b, world.c);
         for (CoreNode node : List.of(world.a, world.b, world.c)) {
             restartWithout(node, Table.CHANGES, told);

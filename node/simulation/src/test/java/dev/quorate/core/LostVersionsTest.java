@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key whose latest state was lost with a majority of its disks, or with its only copy, goes on with higher versions. */
 class LostVersionsTest {
-    private ConsensusWorld world = new ConsensusWorld(3, right -> right);
+    private ConsensusWorld world = new ConsensusWorld(3);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -40,7 +40,7 @@ class LostVersionsTest {
 
     @Test
     void versionsRiseAfterTheLossOfTheOnlyCopyIsAcceptedUnderALaterRing() {
-        world = new ConsensusWorld(1, right -> right);
+        world = new ConsensusWorld(1);
         long lost = put(A);
         world.node(A).storage.findDamagedBlock();
         world.pass(Duration.ofSeconds(5));

@@ -18,7 +18,6 @@ import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
@@ -67,11 +66,6 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                     LinkConfig.DEFAULTS,
                     Duration.ZERO,
                     lifecycle);
-        }
-
-        @Override
-        LifecycleRules lifecycleRules() {
-            return lifecycleRules;
         }
 
         @Override
@@ -154,7 +148,6 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
     private RingState committed;
     private boolean registerDown;
     private LifecycleConfig lifecycle = LifecycleConfig.DEFAULTS;
-    private LifecycleRules lifecycleRules = new LifecycleRules();
     private long largestMessage = Long.MAX_VALUE;
     private final List<Bucket> buckets;
     private final ReplicationConfig replication;
@@ -226,10 +219,9 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
         first.nodes().keySet().forEach(id -> add(new Node(id)));
     }
 
-    /** Restarts all nodes with other times and rules for collection, expiry and conditions. */
-    void restartWith(LifecycleConfig times, LifecycleRules rules) {
+    /** Restarts all nodes with other times for collection and expiry. */
+    void restartWith(LifecycleConfig times) {
         lifecycle = times;
-        lifecycleRules = rules;
         nodes().forEach(Node::start);
     }
 

@@ -2,6 +2,8 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.version.SetRules;
@@ -18,17 +20,19 @@ class MergingTracesTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @Test
+    @WithMistakes
     void aDeleteBeatsTheValueOfAnOwnerThatMissedIt() {
         Consumer<MergingWorld> events = world -> {
             world.putAt(world.a, "old");
             world.without(world.c, () -> world.deleteAt(world.a));
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.LATEST))).isEmpty();
-        assertThat(valuesAfter(events, planted(BucketType.LATEST, MergingMistake.T1_A_VALUE_BEATS_A_TOMBSTONE)))
+        assertThat(valuesAfter(events, BucketType.LATEST, MergingMistake.T1_A_VALUE_BEATS_A_TOMBSTONE))
                 .containsExactly("old");
     }
 
     @Test
+    @WithMistakes
     void aSlowClockWritesAboveItsRecord() {
         Consumer<MergingWorld> events = world -> {
             world.cluster.node(world.a).clockAhead = HOUR;
@@ -36,11 +40,12 @@ class MergingTracesTest {
             world.putAt(world.b, "new");
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.LATEST))).containsExactly("new");
-        assertThat(valuesAfter(events, planted(BucketType.LATEST, MergingMistake.T2_THE_OWN_CLOCK_DECIDES)))
+        assertThat(valuesAfter(events, BucketType.LATEST, MergingMistake.T2_THE_OWN_CLOCK_DECIDES))
                 .containsExactly("old");
     }
 
     @Test
+    @WithMistakes
     void aSlowClockThatMissedAWriteWritesAgain() {
         Consumer<MergingWorld> events = world -> {
             world.cluster.node(world.a).clockAhead = HOUR;
@@ -48,11 +53,12 @@ class MergingTracesTest {
             world.putAt(world.b, "new");
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.LATEST))).containsExactly("new");
-        assertThat(valuesAfter(events, planted(BucketType.LATEST, MergingMistake.T2_NO_SECOND_WRITE)))
+        assertThat(valuesAfter(events, BucketType.LATEST, MergingMistake.T2_NO_SECOND_WRITE))
                 .containsExactly("old");
     }
 
     @Test
+    @WithMistakes
     void noWriteHidesOnAFallback() {
         Consumer<MergingWorld> events = world -> {
             world.cluster.node(world.a).clockAhead = HOUR;
@@ -62,11 +68,12 @@ class MergingTracesTest {
             world.cluster.heal();
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.LATEST))).containsExactly("new");
-        assertThat(valuesAfter(events, planted(BucketType.LATEST, MergingMistake.T3_FALLBACKS_COUNT)))
+        assertThat(valuesAfter(events, BucketType.LATEST, MergingMistake.T3_FALLBACKS_COUNT))
                 .containsExactly("old");
     }
 
     @Test
+    @WithMistakes
     void aTombstoneFromAFastClockStaysEverywhere() {
         Consumer<MergingWorld> events = world -> {
             world.cluster.node(world.c).clockAhead = HOUR;
@@ -75,11 +82,12 @@ class MergingTracesTest {
             world.without(world.c, () -> world.putAt(world.a, "new"));
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.LATEST))).containsExactly("new");
-        assertThat(valuesAfter(events, planted(BucketType.LATEST, MergingMistake.T4_COLLECTED_BEFORE_ITS_TIME)))
+        assertThat(valuesAfter(events, BucketType.LATEST, MergingMistake.T4_COLLECTED_BEFORE_ITS_TIME))
                 .isEmpty();
     }
 
     @Test
+    @WithMistakes
     void aCrashLosesTheEndOfAShare() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.a, 1);
@@ -90,11 +98,12 @@ class MergingTracesTest {
             world.increment(world.a, 100);
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("111");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N2_OPEN_AFTER_A_RESTART)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N2_OPEN_AFTER_A_RESTART))
                 .containsExactly("101");
     }
 
     @Test
+    @WithMistakes
     void anOlderCopyFollowsARemovedRecord() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.a, 1);
@@ -110,11 +119,12 @@ class MergingTracesTest {
             world.increment(world.a, 100);
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("111");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N2_OPEN_AFTER_A_REMOVAL)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N2_OPEN_AFTER_A_REMOVAL))
                 .containsExactly("101");
     }
 
     @Test
+    @WithMistakes
     void twoSidesDeleteTheSameIncrements() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.a, 5);
@@ -125,11 +135,12 @@ class MergingTracesTest {
             world.increment(world.c, 1);
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("1");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N3_A_DELETE_SUBTRACTS)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N3_A_DELETE_SUBTRACTS))
                 .containsExactly("-4");
     }
 
     @Test
+    @WithMistakes
     void anOwnerIncrementsBeforeItFolds() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.b, 1);
@@ -138,11 +149,12 @@ class MergingTracesTest {
             world.increment(world.b, 10);
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("11");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N4_NO_SHARE_IS_CLOSED)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N4_NO_SHARE_IS_CLOSED))
                 .containsExactly("12");
     }
 
     @Test
+    @WithMistakes
     void aLongerShareArrivesBetweenTheQuestions() {
         Consumer<MergingWorld> events = world -> {
             PeerRequest.Replicate late = extendAShareAndCrash(world);
@@ -152,11 +164,12 @@ class MergingTracesTest {
             world.raiseFloor();
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("11");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N4_ONE_QUESTION)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N4_ONE_QUESTION))
                 .containsExactly("12");
     }
 
     @Test
+    @WithMistakes
     void aFallbackHasALongerShare() {
         Consumer<MergingWorld> events = world -> {
             world.send(world.d, extendAShareAndCrash(world).keptFor(world.c));
@@ -164,11 +177,12 @@ class MergingTracesTest {
             world.deliverHints();
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("11");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N4_ONLY_OWNERS_ARE_ASKED)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N4_ONLY_OWNERS_ARE_ASKED))
                 .containsExactly("12");
     }
 
     @Test
+    @WithMistakes
     void anOwnerOpensAShareBeforeItFolds() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.a, 1);
@@ -177,11 +191,12 @@ class MergingTracesTest {
             world.increment(world.c, 10);
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("11");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N4_A_CUT_ABOVE_THE_FLOOR)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N4_A_CUT_ABOVE_THE_FLOOR))
                 .containsExactly("1");
     }
 
     @Test
+    @WithMistakes
     void anOwnerHasDeletedAndExtendedAShareThatTheLeaderLacks() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.a, 1);
@@ -195,11 +210,12 @@ class MergingTracesTest {
             world.without(world.b, () -> world.deleteAt(world.a));
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("100");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N4_THE_DIGEST_LACKS_DELETED_SHARES)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N4_THE_DIGEST_LACKS_DELETED_SHARES))
                 .containsExactly("110");
     }
 
     @Test
+    @WithMistakes
     void anOwnerMissesTheFold() {
         Consumer<MergingWorld> events = world -> {
             world.increment(world.a, 1);
@@ -207,7 +223,7 @@ class MergingTracesTest {
             world.collectExceptAt(world.c);
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("1");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N4_A_MERGE_KEEPS_FOLDED_SHARES)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N4_A_MERGE_KEEPS_FOLDED_SHARES))
                 .containsExactly("2");
     }
 
@@ -223,6 +239,7 @@ class MergingTracesTest {
     }
 
     @Test
+    @WithMistakes
     void anExpiredCounterBeginsAgainWhileItsShareIsStillKept() {
         Consumer<MergingWorld> events = world -> {
             world.wrote(world.a, world.incrementing(1, Duration.ofSeconds(5)));
@@ -230,11 +247,12 @@ class MergingTracesTest {
             world.wrote(world.a, world.incrementing(10, HOUR));
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.COUNTER))).containsExactly("10");
-        assertThat(valuesAfter(events, planted(BucketType.COUNTER, MergingMistake.N5_A_SHARE_CHANGES_ITS_EXPIRY)))
+        assertThat(valuesAfter(events, BucketType.COUNTER, MergingMistake.N5_A_SHARE_CHANGES_ITS_EXPIRY))
                 .containsExactly("11");
     }
 
     @Test
+    @WithMistakes
     void anOldItemIsRemovedFromALongContext() {
         Consumer<MergingWorld> events = world -> {
             world.add(world.a, "x");
@@ -243,11 +261,12 @@ class MergingTracesTest {
             world.without(world.c, () -> world.remove(world.a, "x"));
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.SET))).containsExactly("y");
-        assertThat(valuesAfter(events, planted(BucketType.SET, MergingMistake.N6_NO_INTERVAL_IS_RENEWED)))
+        assertThat(valuesAfter(events, BucketType.SET, MergingMistake.N6_NO_INTERVAL_IS_RENEWED))
                 .containsExactly("x", "y");
     }
 
     @Test
+    @WithMistakes
     void theContextGrowsWhileAnOwnerMissesARemoval() {
         Consumer<MergingWorld> events = world -> {
             world.add(world.a, "x");
@@ -257,7 +276,7 @@ class MergingTracesTest {
             });
         };
         assertThat(valuesAfter(events, new MergingWorld(BucketType.SET))).containsExactly("y");
-        assertThat(valuesAfter(events, planted(BucketType.SET, MergingMistake.N6_YOUNG_INTERVALS_ARE_PRUNED)))
+        assertThat(valuesAfter(events, BucketType.SET, MergingMistake.N6_YOUNG_INTERVALS_ARE_PRUNED))
                 .containsExactly("x", "y");
     }
 
@@ -282,10 +301,8 @@ class MergingTracesTest {
         }
     }
 
-    private static MergingWorld planted(BucketType type, MergingMistake mistake) {
-        MergingWorld world = new MergingWorld(type);
-        world.plant(mistake.rules());
-        return world;
+    private static List<String> valuesAfter(Consumer<MergingWorld> events, BucketType type, MergingMistake mistake) {
+        return Planted.with(mistake, () -> valuesAfter(events, new MergingWorld(type)));
     }
 
     private static List<String> valuesAfter(Consumer<MergingWorld> events, MergingWorld world) {

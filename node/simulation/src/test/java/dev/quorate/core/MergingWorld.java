@@ -14,8 +14,6 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import java.time.Duration;
@@ -35,7 +33,7 @@ final class MergingWorld extends LifecycleWorld {
     }
 
     MergingWorld(BucketType type, LifecycleConfig times) {
-        super(TYPED, times, new LifecycleRules(), typed(type, 3));
+        super(TYPED, times, typed(type, 3));
     }
 
     static Bucket typed(BucketType type, int n) {
@@ -52,13 +50,6 @@ final class MergingWorld extends LifecycleWorld {
                         Bucket.Repair.ASYNC,
                         Bytes.EMPTY)
                 .withType(type, 0);
-    }
-
-    void plant(SafetyRules rules) {
-        cluster.nodes().forEach(node -> {
-            node.plantedRules = rules;
-            node.start();
-        });
     }
 
     /** @param value null deletes */

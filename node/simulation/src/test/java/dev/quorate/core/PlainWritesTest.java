@@ -15,7 +15,6 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Sibling;
@@ -69,8 +68,7 @@ class PlainWritesTest {
 
     @Test
     void underAnotherPolicyACarriedContextReplacesOnlyWhatItCovers() {
-        LifecycleWorld siblings =
-                new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld siblings = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         Bytes own = siblings.put("mine", null);
         siblings.put("theirs", null);
 
@@ -193,7 +191,7 @@ class PlainWritesTest {
 
     @Test
     void theReadWaitsForNoRepairInABucketWhoseReadsDo() {
-        LifecycleWorld careful = new LifecycleWorld(ManualCluster.CAREFUL, LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld careful = new LifecycleWorld(ManualCluster.CAREFUL, LifecycleWorld.QUICK);
         careful.without(careful.b, () -> careful.put("old", null));
 
         assertThat(overwrite(

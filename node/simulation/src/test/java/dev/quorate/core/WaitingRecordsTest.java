@@ -8,7 +8,6 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Move;
@@ -54,7 +53,7 @@ class WaitingRecordsTest {
 
     @Test
     void aLongestLifeKeepsAnExpiredValue() {
-        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         world.put(VALUE, LIFE);
         world.cluster.pass(Duration.ofSeconds(10));
 
@@ -67,7 +66,7 @@ class WaitingRecordsTest {
     @Test
     void aChangeFeedKeepsAnExpiredValue() {
         Bucket watched = LifecycleWorld.bucket("watched", 3, 3, 0).withFeed(ChangeFeed.of(86_400));
-        world = new LifecycleWorld(watched.name(), LifecycleWorld.QUICK, new LifecycleRules(), watched);
+        world = new LifecycleWorld(watched.name(), LifecycleWorld.QUICK, watched);
         world.put(VALUE, LIFE);
         world.cluster.pass(Duration.ofSeconds(10));
 
@@ -88,7 +87,7 @@ class WaitingRecordsTest {
 
     @Test
     void aDroppedBucketWaitsForItsSweep() {
-        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         world.put(VALUE, null);
         // The sweep reads each record before it erases it, and the survey only scans.
         world.cluster.node(world.b).storage.holdReads();

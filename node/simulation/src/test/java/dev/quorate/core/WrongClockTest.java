@@ -4,22 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.core.membership.ClockStatus;
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.membership.Timekeeper;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Sibling;
-import dev.quorate.core.version.VersionRules;
 import dev.quorate.simulation.ClockMistake;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ class WrongClockTest {
 
     private static void agree(ManualCluster cluster) {
         cluster.nodes().forEach(node -> {
-            node.clockRules = new ClockRules();
+            node.electorate = Electorate.ALL_MEMBERS;
             node.start();
         });
         cluster.pass(POLL);
@@ -246,7 +246,7 @@ class WrongClockTest {
 
     @Test
     void aNodeThatStaysAloneServesByItsOwnClockButForgetsNothing() {
-        LifecycleWorld world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        LifecycleWorld world = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         agree(world.cluster);
         world.put("v", LifecycleWorld.LONGEST_LIFE);
         world.cluster.isolate(world.a.number());
@@ -307,22 +307,24 @@ class WrongClockTest {
     }
 
     @Test
+    @WithMistakes
     void aFeedReportsAnExpiryAgainThatItHasReportedByAWrongTime() {
-        assertThat(copyAfterAnEarlyExpiry(new FeedWorld(null), false)).isEmpty();
+        assertThat(copyAfterAnEarlyExpiry(new FeedWorld(), false)).isEmpty();
 
-        FeedWorld mistaken = new FeedWorld(
-                ClockMistake.Z5_AN_EXPIRY_IS_LOGGED_ONLY_ONCE.with(new VersionRules((kept, dropped) -> {})));
-        assertThat(copyAfterAnEarlyExpiry(mistaken, false)).isEqualTo("1");
+        assertThat(Planted.with(
+                        ClockMistake.Z5_AN_EXPIRY_IS_LOGGED_ONLY_ONCE,
+                        () -> copyAfterAnEarlyExpiry(new FeedWorld(), false)))
+                .isEqualTo("1");
     }
 
     @Test
     void theRepairOfAFeedSurvivesACrash() {
-        assertThat(copyAfterAnEarlyExpiry(new FeedWorld(null), true)).isEmpty();
+        assertThat(copyAfterAnEarlyExpiry(new FeedWorld(), true)).isEmpty();
     }
 
     @Test
     void neitherOneWrongClockNorAShortStepBackExpiresACursor() {
-        FeedWorld world = new FeedWorld(null);
+        FeedWorld world = new FeedWorld();
         agree(world.cluster);
         world.a.clockAhead = YEAR;
         world.put(FeedWorld.KEY, "first");

@@ -2,10 +2,8 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ErasureMistake;
 import dev.quorate.core.Seeds;
-import dev.quorate.core.replica.ErasureStep;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.runtime.Metrics;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.DamagePlans;
 import dev.quorate.simulation.world.Subject;
@@ -30,24 +28,13 @@ class DamageSimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"RECOVER_SLOTS", "INVALIDATE_LEAVES"})
+    @EnumSource(names = {"R7_OWNED_SLOTS_DO_NOT_RECOVER", "R7_LEAVES_STAY_VALID"})
     @PlantedMistake
-    void aMissingStepIsCaught(ErasureStep missing) {
-        Subject subject = new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return new SafetyRules(super.rules(metrics).versions()) {
-                    @Override
-                    public boolean takes(ErasureStep step) {
-                        return step != missing;
-                    }
-                };
-            }
-        };
+    void aMissingStepIsCaught(ErasureMistake mistake) {
         long seed = CatchingSeeds.of(DamageSimulationTest.class)
                 .find(
-                        "R7 without " + missing,
-                        each -> Simulation.run(DamagePlans.plan(each), subject).violations().stream()
+                        mistake.name(),
+                        each -> Mistaken.run(DamagePlans.plan(each), mistake).violations().stream()
                                 .anyMatch(violation -> !violation.invariant().equals(Violation.DEFECT)));
         assertThat(Simulation.run(DamagePlans.plan(seed), new Subject()).violations())
                 .isEmpty();

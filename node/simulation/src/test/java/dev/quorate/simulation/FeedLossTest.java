@@ -2,22 +2,17 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientChanges.ChangesAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.ChangeRules;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
-import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.topology.RegisterRules;
-import dev.quorate.core.version.VersionRules;
-import dev.quorate.simulation.world.Subject;
 import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
 import java.util.List;
@@ -35,11 +30,7 @@ class FeedLossTest {
 
     @BeforeEach
     void start() {
-        start(new Subject());
-    }
-
-    private void start(Subject subject) {
-        site = OperatedCluster.start(1, 2, 4, Tuning.DEFAULTS, subject);
+        site = OperatedCluster.start(1, 2, 4, Tuning.DEFAULTS);
         for (int n = 1; n <= 3; n++) {
             site.create(new Bucket("n" + n, 1000 + n, n, n / 2 + 1, n / 2 + 1, Bucket.BlindWrites.OVERWRITE_SEEN)
                     .withFeed(ChangeFeed.of(3600)));
@@ -104,62 +95,33 @@ class FeedLossTest {
     // lost.
 
     @Test
+    @WithMistakes
     void aPlanThatKeepsTheFeedIsCaught() {
-        start(agreeingBy(new RegisterRules() {
-            @Override
-            public ChangeFeed afterLoss(ChangeFeed feed, RingVersion ring) {
-                return feed;
-            }
-        }));
-        site.cluster().kill(4);
-        site.commit(new StagedChange.Replace(null, true), 4);
-        assertExpired();
-    }
-
-    @Test
-    void aNodeThatKeepsQuietAboutItsLostDiskIsCaught() {
-        start(agreeingBy(new RegisterRules() {
-            @Override
-            public boolean losesKeysWithOneDisk(Bucket bucket) {
-                return false;
-            }
-        }));
-        loseDisk(4);
-        site.commit(new StagedChange.Leave(), 4);
-        assertExpired();
-    }
-
-    @Test
-    void aRoundThatReliesOnTheRingAloneIsCaught() {
-        ChangeRules trusting = new ChangeRules() {
-            @Override
-            public boolean hasLostOnlyReplicas(int replicas, long logOfCursor, long logOfMember) {
-                return false;
-            }
-        };
-        start(new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return new SafetyRules(new VersionRules((kept, dropped) -> {})) {
-                    @Override
-                    public ChangeRules changes() {
-                        return trusting;
-                    }
-                };
-            }
+        Planted.during("X12_THE_FEED_OUTLIVES_A_LOSS", () -> {
+            site.cluster().kill(4);
+            site.commit(new StagedChange.Replace(null, true), 4);
+            assertExpired();
         });
-        List.of(2, 3).forEach(site.cluster()::kill);
-        loseDisk(4);
-        assertThat(expired()).isEmpty();
     }
 
-    private static Subject agreeingBy(RegisterRules planted) {
-        return new Subject() {
-            @Override
-            public RegisterRules registerRules() {
-                return planted;
-            }
-        };
+    @Test
+    @WithMistakes
+    void aNodeThatKeepsQuietAboutItsLostDiskIsCaught() {
+        Planted.during("X12_A_LOST_DISK_IS_NOT_REPORTED", () -> {
+            loseDisk(4);
+            site.commit(new StagedChange.Leave(), 4);
+            assertExpired();
+        });
+    }
+
+    @Test
+    @WithMistakes
+    void aRoundThatReliesOnTheRingAloneIsCaught() {
+        Planted.during("X12_A_ROUND_RELIES_ON_THE_RING_ALONE", () -> {
+            List.of(2, 3).forEach(site.cluster()::kill);
+            loseDisk(4);
+            assertThat(expired()).isEmpty();
+        });
     }
 
     private void loseDisk(int node) {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.FeedMistake;
 import dev.quorate.core.Seeds;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.runtime.Metrics;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.world.Subject;
 import java.util.Collections;
@@ -60,17 +58,11 @@ class FeedSimulationTest {
             })
     @PlantedMistake
     void aPlantedMistakeIsCaught(FeedMistake mistake) {
-        Subject mistaken = new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return mistake.rules();
-            }
-        };
         long caught = CatchingSeeds.of(FeedSimulationTest.class)
                 .find(
                         mistake.name(),
                         seed -> !Collections.disjoint(
-                                Simulation.run(FeedPlans.plan(seed), mistaken).invariants(), List.of("I40", "I41")));
+                                Mistaken.run(FeedPlans.plan(seed), mistake).invariants(), List.of("I40", "I41")));
         assertThat(Simulation.run(FeedPlans.plan(caught), new Subject()).violations())
                 .as("seed %d without the mistake", caught)
                 .isEmpty();

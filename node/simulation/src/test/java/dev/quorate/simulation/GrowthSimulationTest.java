@@ -82,7 +82,7 @@ class GrowthSimulationTest {
     void aPlantedMistakeIsCaught(GrowthMistake mistake, String invariant) {
         long first = CATCHING.find(
                 mistake.name(),
-                seed -> Simulation.run(GrowthPlans.plan(seed), new GrowthSubject(mistake.rules()))
+                seed -> Mistaken.run(GrowthPlans.plan(seed), mistake)
                         .invariants()
                         .contains(invariant));
 

@@ -6,15 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.replica.LifecycleRules;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.topology.RegisterRules;
-import dev.quorate.core.version.Actor;
-import dev.quorate.core.version.Dot;
-import dev.quorate.core.version.Sibling;
-import dev.quorate.core.version.VersionRules;
-import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LinkPlans;
@@ -28,7 +19,6 @@ import dev.quorate.simulation.world.Subject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,92 +68,32 @@ class LifecycleSimulationTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                arguments("G6 objects below the floor are stored", "I18", with(new LifecycleRules() {
-                    @Override
-                    public boolean isBelowFloor(long asOf, long floor) {
-                        return false;
-                    }
-                })),
-                arguments("G10 an old copy of a disk serves", "I18", new Subject() {
-                    @Override
-                    public RegisterRules registerRules() {
-                        return new RegisterRules() {
-                            @Override
-                            public boolean isOldCopy(long ringOnDisk, long floor) {
-                                return false;
-                            }
-                        };
-                    }
-                }),
-                arguments("L10 a cluster collects alone", "I18", with(new LifecycleRules() {
-                    @Override
-                    public List<Integer> linksToAsk(List<Integer> links) {
-                        return List.of();
-                    }
-                })),
-                arguments("L10 two clusters of a chain collect", "I18", with(new LifecycleRules() {
-                    @Override
-                    public boolean asksAllOf(List<Integer> theirLinks, List<Integer> asked) {
-                        return true;
-                    }
-                })),
-                arguments("E1 expired values are shown", "I20", with(new LifecycleRules() {
-                    @Override
-                    public boolean isShown(Sibling sibling, int nowSeconds) {
-                        return sibling.isValue();
-                    }
-                })),
-                arguments("E2 the earlier expiry stays", "I20", new Subject() {
-                    @Override
-                    public SafetyRules rules(Metrics metrics) {
-                        return new SafetyRules(new VersionRules((kept, dropped) -> {}) {
-                            @Override
-                            protected Sibling laterExpiry(Sibling a, Sibling b) {
-                                return a.expirySeconds() <= b.expirySeconds() ? a : b;
-                            }
-                        });
-                    }
-                }),
-                arguments("E3 a touch is a write", "I18", with(new MintingTouch())),
-                arguments("E7 what is forgettable is exchanged", "I19", with(new LifecycleRules() {
-                    @Override
-                    public boolean exchangesForgettable() {
-                        return true;
-                    }
-                })),
-                arguments("W1 the own record is not checked again", "I21", with(new LifecycleRules() {
-                    @Override
-                    public boolean checksAtMint() {
-                        return false;
-                    }
-                })),
-                arguments("W2 one owner is enough", "I21", with(new LifecycleRules() {
-                    @Override
-                    public int ownersForAlone(int owners) {
-                        return 1;
-                    }
-                })),
-                arguments("W3 an owner overlooks what arrived first", "I21", with(new LifecycleRules() {
-                    @Override
-                    public boolean holdsAnother(List<Sibling> shown, List<Dot> sent) {
-                        return false;
-                    }
-                })));
+                arguments("G6_OBJECTS_BELOW_THE_FLOOR_ARE_STORED", "I18"),
+                arguments("G10_AN_OLD_COPY_OF_A_DISK_SERVES", "I18"),
+                arguments("L10_A_CLUSTER_COLLECTS_ALONE", "I18"),
+                arguments("L10_TWO_CLUSTERS_OF_A_CHAIN_COLLECT", "I18"),
+                arguments("E1_EXPIRED_VALUES_ARE_SHOWN", "I20"),
+                arguments("E2_THE_EARLIER_EXPIRY_STAYS", "I20"),
+                arguments("E3_A_TOUCH_IS_A_WRITE", "I18"),
+                arguments("E7_WHAT_IS_FORGETTABLE_IS_EXCHANGED", "I19"),
+                arguments("W1_THE_OWN_RECORD_IS_NOT_CHECKED_AGAIN", "I21"),
+                arguments("W2_ONE_OWNER_IS_ENOUGH", "I21"),
+                arguments("W3_AN_OWNER_OVERLOOKS_WHAT_ARRIVED_FIRST", "I21"));
     }
 
     /** The general simulation and that of links have the same checks, in the seeds in which values expire. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("commonMistakes")
     @PlantedMistake
-    void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant, Subject subject) {
+    void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant) {
         Predicate<List<Violation>> caught = found ->
                 found.stream().anyMatch(violation -> violation.invariant().equals(invariant));
         CATCHING.find(
                 mistake + " (sim)",
-                seed -> caught.test(Simulation.run(crowdedPlan(seed), subject).violations()));
+                seed -> caught.test(Mistaken.run(crowdedPlan(seed), mistake).violations()));
         long linked = CATCHING.find(
                 mistake + " (sim links)",
-                seed -> caught.test(Simulation.run(crowdedLinks(seed), subject).violations()));
+                seed -> caught.test(Mistaken.run(crowdedLinks(seed), mistake).violations()));
         assertThat(Simulation.run(crowdedLinks(linked), new Subject()).violations())
                 .as("seed %d without the mistake", linked)
                 .isEmpty();
@@ -205,49 +135,16 @@ class LifecycleSimulationTest {
 
     /** One for each invariant. */
     static Stream<Arguments> commonMistakes() {
-        return mistakes().filter(each -> each.get()[0].toString().matches("(E3|E7|E1|W3) .*"));
-    }
-
-    private static final class MintingTouch extends LifecycleRules {
-        private static final Actor TOUCHER = new Actor(99, 1, 1);
-        private long sequence;
-
-        @Override
-        public VersionedObject touched(VersionedObject object, UnaryOperator<Sibling> extension) {
-            long first = sequence + 1;
-            List<Sibling> minted = object.map(extension).siblings().stream()
-                    .map(each -> new Sibling(
-                            new Dot(TOUCHER, ++sequence),
-                            each.hybridTime(),
-                            each.kind(),
-                            each.value(),
-                            each.expirySeconds()))
-                    .toList();
-            return VersionedObject.of(object.context().withInterval(TOUCHER, first, sequence, 0), minted);
-        }
-    }
-
-    private static Subject with(LifecycleRules wrong) {
-        return new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return new SafetyRules(super.rules(metrics).versions()) {
-                    @Override
-                    public LifecycleRules lifecycle() {
-                        return wrong;
-                    }
-                };
-            }
-        };
+        return mistakes().filter(each -> each.get()[0].toString().matches("(E3|E7|E1|W3)_.*"));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
     @PlantedMistake
-    void aPlantedMistakeIsCaught(String mistake, String invariant, Subject subject) {
+    void aPlantedMistakeIsCaught(String mistake, String invariant) {
         long first = CATCHING.find(
                 mistake,
-                seed -> Simulation.run(LifecyclePlans.plan(seed), subject).violations().stream()
+                seed -> Mistaken.run(LifecyclePlans.plan(seed), mistake).violations().stream()
                         .anyMatch(violation -> violation.invariant().equals(invariant)));
 
         assertThat(Simulation.run(LifecyclePlans.plan(first), new Subject()).violations())

@@ -5,8 +5,6 @@ import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ConsensusMistake;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.runtime.Metrics;
 import dev.quorate.simulation.check.RegisterHistory;
 import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.world.Subject;
@@ -71,16 +69,10 @@ class LinearizableSimulationTest {
             })
     @PlantedMistake
     void generatedSeedsCatchAPlantedMistake(ConsensusMistake mistake) {
-        Subject subject = new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return mistake.plantedIn(super.rules(metrics));
-            }
-        };
         long found = CatchingSeeds.of(LinearizableSimulationTest.class)
                 .find(
                         mistake.name(),
-                        seed -> Simulation.run(RegisterPlans.plan(seed), subject)
+                        seed -> Mistaken.run(RegisterPlans.plan(seed), mistake)
                                 .invariants()
                                 .contains(RegisterHistory.LINEARIZABLE));
 

@@ -5,18 +5,12 @@ import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.replica.LinkRules;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ReplicaTable;
-import dev.quorate.core.version.Actor;
-import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
-import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.workload.Stage;
@@ -24,7 +18,6 @@ import dev.quorate.simulation.workload.Workload;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.Subject;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -72,119 +65,38 @@ class LinkSimulationTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                arguments("L2 the mark has a batch of its own", Violation.UNMARKED, new LinkRules() {
-                    @Override
-                    public boolean marksWithRecord() {
-                        return false;
-                    }
-                }),
-                arguments("L3 any acknowledgement removes the mark", Violation.UNMARKED, new LinkRules() {
-                    @Override
-                    public boolean markStays(boolean markedSinceRead) {
-                        return false;
-                    }
-                }),
-                arguments("L4 only the newest sibling is sent", "I1", new LinkRules() {
-                    @Override
-                    public VersionedObject toSend(VersionedObject held) {
-                        return VersionedObject.of(
-                                held.context(),
-                                held.siblings().stream().max(Comparator.comparingLong(Sibling::hybridTime)).stream()
-                                        .toList());
-                    }
-                }),
-                arguments("L5 one owner acknowledges alone", Violation.NOT_DURABLE, new LinkRules() {
-                    @Override
-                    public int ownersFor(Bucket bucket) {
-                        return 1;
-                    }
-                }),
-                arguments("L6 the receiver mints dots", "I12", new MintingReceiver()),
-                arguments("L7 merges are marked too", Violation.ENDLESS, new LinkRules() {
-                    @Override
-                    public boolean marksMerges() {
-                        return true;
-                    }
-                }),
-                arguments("L8 a bucket with another dictionary is carried", Violation.GARBLED, new LinkRules() {
-                    @Override
-                    public boolean carries(long own, long theirs) {
-                        return true;
-                    }
-                }),
-                arguments("L9 the clusters are not compared", Violation.DIFFERENT, new LinkRules() {
-                    @Override
-                    public boolean compares() {
-                        return false;
-                    }
-                }));
-    }
-
-    /** Stores each received sibling as a write of its own. */
-    private static final class MintingReceiver extends LinkRules {
-        private static final Actor RECEIVER = new Actor(99, 1, 1);
-        private long sequence;
-
-        @Override
-        public VersionedObject toMerge(VersionedObject received) {
-            long first = sequence + 1;
-            List<Sibling> minted = received.siblings().stream()
-                    .limit(4)
-                    .map(each ->
-                            new Sibling(new Dot(RECEIVER, ++sequence), each.hybridTime(), each.kind(), each.value()))
-                    .toList();
-            return minted.isEmpty()
-                    ? received
-                    : VersionedObject.of(received.context().withInterval(RECEIVER, first, sequence, 0), minted);
-        }
+                arguments("L2_THE_MARK_HAS_A_BATCH_OF_ITS_OWN", Violation.UNMARKED),
+                arguments("L3_ANY_ACKNOWLEDGEMENT_REMOVES_THE_MARK", Violation.UNMARKED),
+                arguments("L4_ONLY_THE_NEWEST_SIBLING_IS_SENT", "I1"),
+                arguments("L5_ONE_OWNER_ACKNOWLEDGES_ALONE", Violation.NOT_DURABLE),
+                arguments("L6_THE_RECEIVER_MINTS_DOTS", "I12"),
+                arguments("L7_MERGES_ARE_MARKED_TOO", Violation.ENDLESS),
+                arguments("L8_A_BUCKET_WITH_ANOTHER_DICTIONARY_IS_CARRIED", Violation.GARBLED),
+                arguments("L9_THE_CLUSTERS_ARE_NOT_COMPARED", Violation.DIFFERENT));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
     @PlantedMistake
-    void aPlantedMistakeIsCaught(String mistake, String invariant, LinkRules wrong) {
-        assertCaught(mistake, invariant, seed -> Simulation.run(LinkPlans.plan(seed), with(wrong)));
-    }
-
-    static Subject with(LinkRules links) {
-        return new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return new SafetyRules(super.rules(metrics).versions()) {
-                    @Override
-                    public LinkRules links() {
-                        return links;
-                    }
-                };
-            }
-        };
+    void aPlantedMistakeIsCaught(String mistake, String invariant) {
+        assertCaught(mistake, invariant, seed -> Mistaken.run(LinkPlans.plan(seed), mistake));
     }
 
     @Test
     @PlantedMistake
     void onlyTheNumberOfTheClusterTellsDotsApartWhenBootNumbersAreEqual() {
-        Subject wrong = with(new LinkRules() {
-            @Override
-            public int clusterInDots(int clusterNumber) {
-                return 1;
-            }
-        });
+        String mistake = "L1_TWO_CLUSTERS_MINT_THE_SAME_DOTS";
         long caught = assertCaught(
-                "L1 two clusters mint the same dots",
+                mistake,
                 "I8",
-                seed -> Simulation.run(LinkPlans.plan(seed), withEqualFirstBoots(wrong)));
+                seed -> Planted.with(mistake, () -> Simulation.run(LinkPlans.plan(seed), withEqualFirstBoots())));
 
-        assertThat(Simulation.run(LinkPlans.plan(caught), withEqualFirstBoots(new Subject()))
-                        .violations())
+        assertThat(Simulation.run(LinkPlans.plan(caught), withEqualFirstBoots()).violations())
                 .isEmpty();
     }
 
-    private static Subject withEqualFirstBoots(Subject subject) {
+    private static Subject withEqualFirstBoots() {
         return new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return subject.rules(metrics);
-            }
 
             @Override
             public long boot(Start start) {
@@ -198,7 +110,7 @@ class LinkSimulationTest {
     @PlantedMistake
     void aClusterThatCollectsTombstonesAloneIsCaught() {
         assertCaught(
-                "L10 one cluster collects alone",
+                "L10_ONE_CLUSTER_COLLECTS_ALONE",
                 "I12",
                 seed -> Simulation.run(LinkPlans.plan(seed).plus(new LoneCollection(List.of(1))), new Subject()));
     }

@@ -2,6 +2,8 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
@@ -29,17 +31,19 @@ class LinkedCounterTest {
 
     @Test
     void aFoldWaitsForTheLinkedCluster() {
-        assertThat(valueInTheEnd(new Subject())).isEqualTo(105);
+        assertThat(valueInTheEnd()).isEqualTo(105);
     }
 
     @Test
+    @WithMistakes
     void withoutTheRuleAnIncrementIsLost() {
-        assertThat(valueInTheEnd(MergingMistake.N4_NO_LINK_IS_ASKED.subject())).isEqualTo(5);
+        assertThat(Planted.with(MergingMistake.N4_NO_LINK_IS_ASKED, LinkedCounterTest::valueInTheEnd))
+                .isEqualTo(5);
     }
 
-    private static long valueInTheEnd(Subject subject) {
+    private static long valueInTheEnd() {
         Plan plan = TypePlans.restarts(1, BucketType.COUNTER, 0);
-        Fleet fleet = new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), plan::buckets, subject);
+        Fleet fleet = new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), plan::buckets, new Subject());
         Settling settling = new Settling(new Checks(fleet));
         SimCluster home = fleet.first();
         fleet.clusters().forEach(SimCluster::startAll);

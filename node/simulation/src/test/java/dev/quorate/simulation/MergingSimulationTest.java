@@ -61,7 +61,7 @@ class MergingSimulationTest {
         long caught = CatchingSeeds.of(MergingSimulationTest.class)
                 .find(
                         mistake.name(),
-                        seed -> Simulation.run(TypePlans.plan(seed), mistake.subject())
+                        seed -> Mistaken.run(TypePlans.plan(seed), mistake)
                                 .invariants()
                                 .contains(invariant));
         assertThat(Simulation.run(TypePlans.plan(caught), new Subject()).violations())

@@ -53,7 +53,7 @@ class MixedSimulationTest {
         long seed = CatchingSeeds.of(MixedSimulationTest.class)
                 .find(
                         mistake.name(),
-                        each -> Simulation.run(plans.apply(each), mistake.subject()).violations().stream()
+                        each -> Mistaken.run(plans.apply(each), mistake).violations().stream()
                                 .anyMatch(violation -> !violation.invariant().equals(Violation.DEFECT)));
 
         assertThat(Simulation.run(plans.apply(seed), new Subject()).violations())

@@ -3,7 +3,6 @@ package dev.quorate.simulation;
 import static dev.quorate.simulation.CatchingSeeds.MOST_SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.world.Subject;
@@ -11,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,8 +68,7 @@ class MutantsTest {
     }
 
     private static RunReport run(Mutant mutant, long seed) {
-        Supplier<RunReport> run = () -> Simulation.run(mutant.plan(seed), mutant.subject());
-        return mutant == Mutant.M9 || mutant == Mutant.A12_ALONE ? Planted.with(mutant, run) : run.get();
+        return mutant.run(mutant.plan(seed));
     }
 
     /** If a mistake stops the service, this does not show that the checker finds its effect on data. */

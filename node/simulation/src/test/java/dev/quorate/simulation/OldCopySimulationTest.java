@@ -3,8 +3,6 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.runtime.Metrics;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.OldCopyPlans;
 import dev.quorate.simulation.world.Subject;
@@ -29,21 +27,11 @@ class OldCopySimulationTest {
     @Test
     @PlantedMistake
     void aCopyThatAnswersReadsAtOnceIsCaught() {
-        Subject subject = new Subject() {
-            @Override
-            public SafetyRules rules(Metrics metrics) {
-                return new SafetyRules(super.rules(metrics).versions()) {
-                    @Override
-                    public boolean oldCopiesRecover() {
-                        return false;
-                    }
-                };
-            }
-        };
+        String mistake = "A21_A_COPY_ANSWERS_READS_AT_ONCE";
         long seed = CatchingSeeds.of(OldCopySimulationTest.class)
                 .find(
-                        "A21 a copy answers reads at once",
-                        each -> Simulation.run(OldCopyPlans.plan(each), subject).violations().stream()
+                        mistake,
+                        each -> Mistaken.run(OldCopyPlans.plan(each), mistake).violations().stream()
                                 .anyMatch(violation -> !violation.invariant().equals(Violation.DEFECT)));
         assertThat(Simulation.run(OldCopyPlans.plan(seed), new Subject()).violations())
                 .isEmpty();

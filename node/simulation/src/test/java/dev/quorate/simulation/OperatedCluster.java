@@ -47,10 +47,6 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
     }
 
     static OperatedCluster start(long seed, int mostLoops, int log2Slots, Tuning tuning) {
-        return start(seed, mostLoops, log2Slots, tuning, new Subject());
-    }
-
-    static OperatedCluster start(long seed, int mostLoops, int log2Slots, Tuning tuning, Subject subject) {
         Setup setup = new Setup(
                 seed,
                 5,
@@ -85,7 +81,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                         .withDeployment(deployment)
                         .withTuning(tuning)
                         .withLoops(mostLoops),
-                subject);
+                new Subject());
         OperatedCluster started = new OperatedCluster(fleet, fleet.first());
         fleet.first().startAll();
         started.pass(5);

@@ -2,13 +2,13 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.runtime.RandomSource;
-import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.Fleet;
@@ -41,25 +41,17 @@ class RefoundedClusterTest {
     }
 
     @Test
+    @WithMistakes
     void aShareGroupThatBothFoundingsHaveIsCaught() {
-        RegisterRules byClusterNumber = new RegisterRules() {
-            @Override
-            public Bucket asCreated(Bucket asked, RandomSource random) {
-                return asked;
-            }
-        };
-        foundBoth(new Subject() {
-            @Override
-            public RegisterRules registerRules() {
-                return byClusterNumber;
-            }
+        Planted.during("N7_BOTH_FOUNDINGS_HAVE_ONE_SHARE_GROUP", () -> {
+            foundBoth();
+            incrementUntilFolded(1);
+            foundEastAgain();
+            east.mutate(COUNTERS, new Mutation.Increment(100));
+            link();
+            // The sum of the former founding drops the new share, and with it the acknowledged increment.
+            assertValue(5);
         });
-        incrementUntilFolded(1);
-        foundEastAgain();
-        east.mutate(COUNTERS, new Mutation.Increment(100));
-        link();
-        // The sum of the former founding drops the new share, and with it the acknowledged increment.
-        assertValue(5);
     }
 
     @Test
@@ -92,11 +84,8 @@ class RefoundedClusterTest {
     }
 
     private void foundBoth() {
-        foundBoth(new Subject());
-    }
-
-    private void foundBoth(Subject subject) {
-        fleet = new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), cluster -> List.of(), subject);
+        fleet = new Fleet(
+                new SimWorld(plan.seed()), plan.clusters(), plan.links(), cluster -> List.of(), new Subject());
         east = new OperatedCluster(fleet, fleet.cluster(1));
         west = new OperatedCluster(fleet, fleet.cluster(2));
         found(east);

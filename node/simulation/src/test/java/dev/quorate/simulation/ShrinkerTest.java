@@ -2,12 +2,11 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.replica.LinkRules;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.Shrinker;
-import dev.quorate.simulation.world.Subject;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Reduces a failing plan of hundreds of parts to one that can be read. */
 class ShrinkerTest {
     @Test
+    @WithMistakes
     void leavesWhatTheFailureNeeds() {
         Plan failing = LongStream.rangeClosed(1, 50)
                 .mapToObj(Mutant.A1::plan)
@@ -30,15 +30,11 @@ class ShrinkerTest {
     }
 
     @Test
+    @WithMistakes
     void reducesEveryClusterAndEveryWorkload() {
-        Subject subject = LinkSimulationTest.with(new LinkRules() {
-            @Override
-            public boolean carries(long own, long theirs) {
-                return true;
-            }
-        });
-        Predicate<Plan> fails =
-                plan -> Simulation.run(plan, subject).invariants().contains(Violation.GARBLED);
+        Predicate<Plan> fails = plan -> Mistaken.run(plan, "L8_A_BUCKET_WITH_ANOTHER_DICTIONARY_IS_CARRIED")
+                .invariants()
+                .contains(Violation.GARBLED);
         Plan failing = LongStream.rangeClosed(1, 50)
                 .mapToObj(LinkPlans::plan)
                 .filter(fails)
@@ -52,7 +48,7 @@ class ShrinkerTest {
     }
 
     private static boolean stillFails(Plan plan) {
-        return Simulation.run(plan, Mutant.A1.subject()).violations().stream()
+        return Mutant.A1.run(plan).violations().stream()
                 .anyMatch(violation -> violation.invariant().equals("I2"));
     }
 }

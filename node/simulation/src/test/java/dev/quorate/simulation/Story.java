@@ -54,8 +54,8 @@ final class Story {
     private final int w;
     private Mode mode = Mode.STRICT;
 
-    private Story(Setup setup, int mostLoops, Subject subject) {
-        Fleet fleet = Fleet.of(ClusterSpec.of(setup).withLoops(mostLoops), subject);
+    private Story(Setup setup, int mostLoops) {
+        Fleet fleet = Fleet.of(ClusterSpec.of(setup).withLoops(mostLoops), new Subject());
         this.world = fleet.world();
         this.metrics = fleet.metrics();
         this.r = setup.r();
@@ -67,11 +67,11 @@ final class Story {
 
     /** Writes without a context become siblings, so that values are only replaced by writes with a context. */
     static Story of(int nodes, int n, int quorum) {
-        return new Story(setup(nodes, n, quorum, 0), 1, new Subject());
+        return new Story(setup(nodes, n, quorum, 0), 1);
     }
 
-    static Story ofOneNodeWithLoops(Subject subject) {
-        return new Story(setup(1, 1, 1, 2), SimLoops.MAX, subject);
+    static Story ofOneNodeWithLoops() {
+        return new Story(setup(1, 1, 1, 2), SimLoops.MAX);
     }
 
     private static Setup setup(int nodes, int n, int quorum, int log2Slots) {

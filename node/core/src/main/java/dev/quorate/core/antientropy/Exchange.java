@@ -7,7 +7,6 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ErasureStep;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.storage.HashRange;
@@ -312,9 +311,9 @@ final class Exchange {
     void slotDone(int slot, List<HashRange> lacking) {
         progress.slotDone();
         Long rowAtFirst = counts.get(slot);
+        // An exchange that began before an erasure ends no recovery (rules.md R7).
         boolean stillHeld =
-                local.erasures().sparedSince(erasureStamp, slot, node.table().log2Slots())
-                        || !local.rules().takes(ErasureStep.DISCOUNT_EXCHANGES);
+                local.erasures().sparedSince(erasureStamp, slot, node.table().log2Slots());
         if (stillHeld && rowAtFirst != null && rowAtFirst == node.ring().state().rowEpoch(slot)) {
             local.recovering().exchanged(slot, peer, lacking);
         }

@@ -157,7 +157,7 @@ public final class Registers {
      * reaches no majority. For the others it tries to learn the outcome from that owner (limping.md K5).
      */
     public void review() {
-        if (!ranking.limps() || !local.rules().limping().standsBack()) {
+        if (!ranking.limps()) {
             return;
         }
         // Answers start and end other batches.
@@ -280,7 +280,7 @@ public final class Registers {
         for (NodeId owner : owners) {
             alive += node.reachable(owner) ? 1 : 0;
         }
-        if (alive < local.rules().consensus().majority(owners.size())) {
+        if (alive < Round.majorityOf(owners.size())) {
             return withoutMajority(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, key, hash)
                     .with("alive", alive)
                     .with(
@@ -297,7 +297,7 @@ public final class Registers {
         List<NodeId> owners = local.ownership().owners(key, hash);
         return Failure.of(kind)
                 .with("node", node.self())
-                .with("required", local.rules().consensus().majority(owners.size()))
+                .with("required", Round.majorityOf(owners.size()))
                 .with("replicas", owners);
     }
 

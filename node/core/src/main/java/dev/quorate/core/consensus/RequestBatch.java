@@ -12,8 +12,8 @@ import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ConsensusRules;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
@@ -46,7 +46,6 @@ final class RequestBatch {
     private final Registers registers;
     private final LocalReplica local;
     private final NodeContext node;
-    private final ConsensusRules rules;
     private final Key key;
     private final KeyHash hash;
     private final List<QueuedRequest> requests;
@@ -66,7 +65,6 @@ final class RequestBatch {
         this.registers = registers;
         this.local = registers.local;
         this.node = local.node();
-        this.rules = local.rules().consensus();
         this.key = key;
         this.hash = hash;
         this.requests = requests;
@@ -95,7 +93,7 @@ final class RequestBatch {
         }
         asking = true;
         GetCommand read = new GetCommand(
-                key, rules.majority(local.ownership().owners(key, hash).size()), 0, Mode.STRICT);
+                key, Round.majorityOf(local.ownership().owners(key, hash).size()), 0, Mode.STRICT);
         PeerRequest question =
                 new PeerRequest.ForwardGet(read, local.ownership().rowEpoch(hash), true);
         node.peers().call(relief, question, patience, this::learn, failure -> learn(null));
@@ -108,7 +106,9 @@ final class RequestBatch {
             return;
         }
         for (SentChange change : changes) {
-            if (rules.provesChosen(get.lineage(), change.ballot)) {
+            // That the read succeeded proves nothing. Only its lineage shows that the change was chosen
+            // (limping.md K5).
+            if (get.lineage().contains(change.ballot)) {
                 registers.metrics.provenByRead.increment();
                 Report votes = read.answer().report();
                 give(
@@ -151,10 +151,12 @@ final class RequestBatch {
 
     private void attempt() {
         attemptBeganNanos = node.clock().nanos();
-        if (!changes.isEmpty() && rules.keepsAsOf() && local.refusesAsOld(asOf)) {
+        // A batch that has proposed a change keeps its asOf, so that the floor stops it before its lineage can be
+        // collected (consensus.md P11).
+        if (!changes.isEmpty() && local.refusesAsOld(asOf)) {
             abandonChanges("the coordinator was held up for so long that the key may have been collected");
         }
-        if (changes.isEmpty() || !rules.keepsAsOf()) {
+        if (changes.isEmpty()) {
             asOf = node.asOf();
         }
         withRecord(held -> {
@@ -162,7 +164,9 @@ final class RequestBatch {
             Ballots own = Ballots.of(object);
             long last = registers.terms.take(hash);
             boolean hasNumbers = last != 0 && last % Ballots.TERM_LENGTH + requests.size() < Ballots.TERM_LENGTH;
-            if (hasNumbers && rules.keepsTerm(own, last) && beganWithPresentMembers(last)) {
+            // The prepare is skipped only while no other coordinator has reached this record (consensus.md P5).
+            boolean keepsTerm = own.accepted() == last && own.promised() <= last;
+            if (hasNumbers && keepsTerm && beganWithPresentMembers(last)) {
                 propose(held, RegisterState.of(object), last);
             } else {
                 prepare(held, own);
@@ -173,7 +177,7 @@ final class RequestBatch {
     /** A member that has gone, or has lost its disk, may have given out higher versions than an older term has (consensus.md P14). */
     private boolean beganWithPresentMembers(long ballot) {
         Bucket bucket = local.keyspace().bucketOf(key);
-        return bucket != null && ballot > rules.termsAbove(bucket, registers.membersSince());
+        return bucket != null && ballot > TermBase.of(bucket, registers.membersSince());
     }
 
     /** Runs the next step if a request is left, and this node can coordinate it. */
@@ -219,7 +223,7 @@ final class RequestBatch {
 
     private void prepare(@Nullable StoredRecord held, Ballots own) {
         Bucket bucket = Objects.requireNonNull(local.keyspace().bucketOf(key));
-        long base = rules.termsAbove(bucket, node.asOf());
+        long base = TermBase.of(bucket, node.asOf());
         long below = Ballots.termOf(Math.max(Math.max(own.highest(), highestHeard), base));
         if (below == Ballots.termOf(Long.MAX_VALUE)) {
             failAll(Failure.of(Failure.Kind.REQUEST_INVALID)
@@ -248,13 +252,13 @@ final class RequestBatch {
     private void propose(@Nullable StoredRecord held, RegisterState latest, long last) {
         long ballot = last + requests.size();
         for (SentChange change : changes) {
-            if (rules.descendsFrom(latest, change.ballot)) {
+            if (latest.lineage().contains(change.ballot)) {
                 registers.metrics.completedBatches.increment();
                 accept(held, latest, ballot, change.answers);
                 return;
             }
         }
-        if (!changes.isEmpty() && !rules.reachesBackTo(latest, changes.get(0).ballot)) {
+        if (!changes.isEmpty() && !reachesBackTo(latest, changes.get(0).ballot)) {
             abandonChanges("other coordinators have changed the key too often since");
         }
         List<PlannedAnswer> answers = new ArrayList<>(requests.size());
@@ -262,11 +266,16 @@ final class RequestBatch {
         if (next != latest) {
             changes.add(new SentChange(ballot, answers));
             accept(held, next.changedAt(ballot), ballot, answers);
-        } else if (rules.acceptsUnchanged()) {
-            accept(held, latest, ballot, answers);
         } else {
-            answer(answers, new Report(node.self(), List.of(), 0, 0, List.of()));
+            // Also a state that does not change must be chosen before an answer relies on it (consensus.md P6).
+            accept(held, latest, ballot, answers);
         }
+    }
+
+    /** Whether the lineage would still list this ballot. */
+    private static boolean reachesBackTo(RegisterState state, long ballot) {
+        return state.lineage().size() < RegisterState.LINEAGE_LENGTH
+                || state.lineage().get(0) <= ballot;
     }
 
     private RegisterState apply(RegisterState latest, long last, List<PlannedAnswer> answers) {

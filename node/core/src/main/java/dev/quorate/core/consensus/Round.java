@@ -7,7 +7,6 @@ import dev.quorate.core.operation.Report;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ConsensusRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.storage.RemovalLog;
@@ -37,7 +36,6 @@ final class Round {
     private final Registers registers;
     private final LocalReplica local;
     private final NodeContext node;
-    private final ConsensusRules rules;
     private final RoundKind kind;
     private final long ballot;
     private final PeerRequest.Vote request;
@@ -76,7 +74,6 @@ final class Round {
         this.registers = registers;
         this.local = registers.local;
         this.node = local.node();
-        this.rules = local.rules().consensus();
         this.kind = kind;
         this.ballot = ballot;
         this.request = request;
@@ -84,10 +81,15 @@ final class Round {
         this.patience = patience;
         this.ended = ended;
         List<NodeId> row = local.ownership().owners(request.key(), hash);
-        this.majority = rules.majority(row.size());
+        this.majority = majorityOf(row.size());
         this.voters = registers.reachableInOrder.apply(request.key(), row);
         this.agreeing = new ArrayList<>(majority);
         this.damagesBefore = local.records().damages().count();
+    }
+
+    /** The votes that a round needs. Any two such sets of owners overlap. */
+    static int majorityOf(int owners) {
+        return owners / 2 + 1;
     }
 
     /** Call within {@link Voter#withRecord}. */
@@ -105,12 +107,9 @@ final class Round {
         timer = first < voters.size()
                 ? node.timers().after(local.config().hedgeAfter(), this::askRest)
                 : node.timers().after(patience, this::timeOut);
-        if (kind != RoundKind.ACCEPT || rules.acceptsFirst()) {
-            // Each put has passed the stricter check for new values already.
-            registers.voter.cast(request, hash, held, WriteKind.CLIENT_DELETE, reply -> heard(node.self(), reply));
-        } else {
-            awaitsOwnVote = false;
-        }
+        // The coordinator stores a state before any other owner can, and needs its own vote for it (consensus.md P4).
+        // Each put has passed the stricter check for new values already.
+        registers.voter.cast(request, hash, held, WriteKind.CLIENT_DELETE, reply -> heard(node.self(), reply));
         askUpTo(first);
     }
 
@@ -153,8 +152,9 @@ final class Round {
 
     private boolean agrees(Ballots before) {
         return switch (kind) {
-            case READ -> rules.confirms(before, ballot);
-            case PREPARE -> rules.promises(before, ballot);
+            case READ -> before.confirm(ballot);
+            // An equal term does not count, so only one coordinator wins it (consensus.md P2).
+            case PREPARE -> before.highest() < ballot;
             case ACCEPT -> before.highest() <= ballot;
         };
     }
@@ -167,7 +167,8 @@ final class Round {
             latestBallot = vote.before().accepted();
         }
         if (agreeing.size() >= majority && !awaitsOwnVote) {
-            end(!rules.endsWithOwnRecord() || hasOwnRecord());
+            // A round fails if the coordinator's record was lost meanwhile (consensus.md P4).
+            end(hasOwnRecord());
         }
     }
 

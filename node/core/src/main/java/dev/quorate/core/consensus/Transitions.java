@@ -38,7 +38,7 @@ final class Transitions {
     @Nullable
     RegisterState unchangedBy(RegisterOperation.ReadValue read, RegisterState state, long nowMillis) {
         RegisterState current = afterExpiry(state, nowMillis);
-        boolean expires = current != state && local.rules().consensus().writesExpiry();
+        boolean expires = current != state;
         return expires || touched(current, read.touchMillis(), nowMillis) != current ? null : current;
     }
 
@@ -142,7 +142,7 @@ final class Transitions {
 
     /** Rounded up to a whole second while an owner may run a release that cannot read milliseconds. */
     private long storable(long expiryMillis) {
-        boolean exact = local.rules().allows(local.node().ring().state(), Feature.EXACT_EXPIRY);
+        boolean exact = local.node().ring().state().allows(Feature.EXACT_EXPIRY);
         return ExpiryTimes.millisOf(
                 ExpiryTimes.secondsOf(expiryMillis), exact ? ExpiryTimes.earlyMillisOf(expiryMillis) : 0);
     }

@@ -5,7 +5,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ConsensusRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
 import dev.quorate.core.replica.RecordRescue;
@@ -27,14 +26,12 @@ final class Voter {
     private final LocalReplica local;
     private final NodeContext node;
     private final RecordRescue rescue;
-    private final ConsensusRules rules;
     private final Metrics.Counter refused;
 
     Voter(LocalReplica local, RecordRescue rescue) {
         this.local = local;
         this.node = local.node();
         this.rescue = rescue;
-        this.rules = local.rules().consensus();
         this.refused = node.metrics()
                 .counter(
                         "consensus_votes_refused_total",
@@ -92,8 +89,7 @@ final class Voter {
             }
             return;
         }
-        VersionedObject merged =
-                before == null ? sent : local.rules().versions().merge(before, sent);
+        VersionedObject merged = before == null ? sent : local.versions().merge(before, sent);
         StoredRecord record = new StoredRecord(request.key(), merged, null, held == null ? List.of() : held.hints());
         if (!local.fits(record)) {
             refuse(PeerReply.Refusal.RECORD_TOO_LARGE, answer);
@@ -116,12 +112,10 @@ final class Voter {
             KeyHash hash,
             PeerReply vote,
             Consumer<PeerReply> answer) {
-        if (!rules.waitsForDisk()) {
-            answer.accept(vote);
-            return;
-        }
+        // A vote waits until no crash can undo it, and this node may lose its right to vote meanwhile
+        // (consensus.md P3).
         Watched.whenComplete(durable, node.loop(), (done, failure) -> {
-            if (failure == null && (!rules.checksAgain() || mayVote(request.key(), hash, request.rowEpoch()))) {
+            if (failure == null && mayVote(request.key(), hash, request.rowEpoch())) {
                 answer.accept(vote);
             } else {
                 refuse(PeerReply.Refusal.NOT_READY, answer);
@@ -149,13 +143,13 @@ final class Voter {
                 : PeerReply.Refusal.OVERLOADED;
     }
 
+    /** Whether this owner holds all votes of its position, and no other node can vote in that position (consensus.md P3). */
     boolean mayVote(Key key, KeyHash hash, long rowEpoch) {
         Ownership ownership = local.ownership();
         return ownership.owners(key, hash).contains(node.self())
-                && rules.mayVote(
-                        rowEpoch == ownership.rowEpoch(hash),
-                        local.recovering().mayLack(hash),
-                        local.moving().proxyOf(ownership.slot(hash)) != null);
+                && rowEpoch == ownership.rowEpoch(hash)
+                && !local.recovering().mayLack(hash)
+                && local.moving().proxyOf(ownership.slot(hash)) == null;
     }
 
     private void refuse(PeerReply.Refusal refusal, Consumer<PeerReply> answer) {

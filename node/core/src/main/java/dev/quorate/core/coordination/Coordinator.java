@@ -101,8 +101,7 @@ public final class Coordinator {
         AnswerSize sizes = new AnswerSize(local.config(), compression);
         Fallbacks fallbacks = new Fallbacks(node.ring());
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
-        RequestLedger ledger =
-                new RequestLedger(local.keyspace(), local.rules().versions(), node.clock(), node.metrics());
+        RequestLedger ledger = new RequestLedger(local.keyspace(), local.versions(), node.clock(), node.metrics());
         this.quorums = new QuorumSizes(local, datacenter);
         this.ranking = new OwnerRanking(node, monitor);
         this.quietOwners = new QuietOwners(local, ranking);
@@ -359,8 +358,7 @@ public final class Coordinator {
     /** {@code answer} is called at most once, and not at all if the outcome is unknown. */
     public void onPeerRequest(NodeId from, PeerRequest.Keyed request, Duration timeout, Consumer<PeerReply> answer) {
         KeyHash hash = local.keyspace().hash(request.key());
-        if (request.rowEpoch() != PeerRequest.Keyed.ANY_ROW
-                && local.rules().rowIsStale(request.rowEpoch(), ownership.rowEpoch(hash))) {
+        if (request.rowEpoch() != PeerRequest.Keyed.ANY_ROW && request.rowEpoch() < ownership.rowEpoch(hash)) {
             staleRing.increment();
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.STALE_RING));
         } else if (needsLaterRing(request, hash)) {

@@ -110,7 +110,7 @@ final class KeyInspector {
         for (PeerReply.Inspected answer : answers.values()) {
             VersionedObject object = answer.object();
             if (object != null) {
-                all = all == null ? object : local.rules().versions().merge(all, object);
+                all = all == null ? object : local.versions().merge(all, object);
             }
         }
         boolean tooLarge = all != null && !local.fits(new StoredRecord(key, all, null));
@@ -141,6 +141,6 @@ final class KeyInspector {
     }
 
     private boolean lacks(@Nullable VersionedObject object, @Nullable VersionedObject all) {
-        return all != null && (object == null || !local.rules().versions().sameDots(object, all));
+        return all != null && (object == null || !local.versions().sameDots(object, all));
     }
 }

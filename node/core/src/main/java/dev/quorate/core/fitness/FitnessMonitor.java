@@ -13,7 +13,6 @@ import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +38,12 @@ public final class FitnessMonitor {
     /** A single slow tick is no limp: the peers' answers to the same pause may not have arrived yet. */
     private static final int SLOW_TICKS = 2;
 
+    /** A peer counts as much faster from this factor on. The limit is relative, or all nodes would limp on slow disks (limping.md K1). */
+    private static final int MUCH_FASTER = 4;
+
     private final NodeContext node;
     private final PeerCalls peers;
     private final int loop;
-    private final BiPredicate<Long, Long> isMuchFaster;
     private final PeerGroup group;
     private final SyncTimer syncs;
     private final Delays delays = new Delays();
@@ -61,12 +62,10 @@ public final class FitnessMonitor {
     private int slowTicks;
     private long toldAtNanos;
 
-    /** @param isMuchFaster takes the delay of a peer and that of this loop */
-    public FitnessMonitor(NodeContext node, int loop, BiPredicate<Long, Long> isMuchFaster) {
+    public FitnessMonitor(NodeContext node, int loop) {
         this.node = node;
         this.peers = node.peers();
         this.loop = loop;
-        this.isMuchFaster = isMuchFaster;
         this.group = new PeerGroup(node);
         this.syncs = new SyncTimer(node);
         Metrics metrics = node.metrics();
@@ -222,7 +221,7 @@ public final class FitnessMonitor {
     private void judge(long nowNanos) {
         long ownNanos = delays.nanos();
         long othersNanos = ownNanos > OwnerOrder.FLOOR_NANOS
-                ? group.majorityDelayNanos(peerNanos -> isMuchFaster.test(peerNanos, ownNanos))
+                ? group.majorityDelayNanos(peerNanos -> ownNanos > MUCH_FASTER * peerNanos)
                 : -1;
         boolean limped = slowTicks == SLOW_TICKS;
         slowTicks = othersNanos < 0 ? 0 : Math.min(SLOW_TICKS, slowTicks + 1);

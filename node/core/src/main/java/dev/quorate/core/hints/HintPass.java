@@ -311,10 +311,6 @@ final class HintPass {
                 ended();
             }
         });
-        if (!local.rules().hints().waitsForAcknowledgement()) {
-            underWay++;
-            decide(record.key(), hash, held -> delivered(hash, held, sent));
-        }
     }
 
     /**
@@ -366,7 +362,7 @@ final class HintPass {
      * (rules.md A8).
      */
     private void delivered(KeyHash hash, StoredRecord held, VersionedObject sent) {
-        if (local.rules().hints().delivered(sent, held.object())) {
+        if (sent.equals(held.object())) {
             keepWithout(hash, held, held.withoutHint(owner), counters.delivered());
         } else {
             counters.sentAgain().increment();

@@ -46,7 +46,6 @@ final class ClockRewind {
     void check() {
         if (!node.time().isAgreed()
                 || !(mark.isFarAhead() || log.isAhead())
-                || !local.rules().clocks().windsBack()
                 || node.storage().refusal(Storage.WriteKind.REPLICA_MERGE) != null) {
             return;
         }

@@ -7,7 +7,6 @@ import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
@@ -47,7 +46,6 @@ final class CollectionRun {
     private record VouchedBatch(KeyBatch batch, BitSet positions, List<PeerReply.Vouched> byCluster) {}
 
     private final NodeContext node;
-    private final LifecycleRules rules;
     private final Duration floorTick;
     private final BackgroundThrottle throttle;
     private final ClusterCalls calls;
@@ -56,7 +54,8 @@ final class CollectionRun {
     private final Iterator<KeyBatch> batches;
     private final ArrayDeque<VouchedBatch> vouched = new ArrayDeque<>();
     private final SortedSet<Integer> inTheWay = new TreeSet<>();
-    // By position in clusters.
+    // By position in clusters. Each is 0 until it is read from the voters after the first question: a copy may have
+    // been read under any ring before that (rules.md G8).
     private final long[] ringsToPass;
     private Runnable done = () -> {};
     private int postponed;
@@ -69,16 +68,13 @@ final class CollectionRun {
             ClusterCalls calls,
             Candidates candidates) {
         this.node = local.node();
-        this.rules = local.rules().lifecycle();
         this.floorTick = local.lifetimes().config().floorTick();
         this.throttle = throttle;
         this.calls = calls;
         this.links = MemberPoll.linksOf(node.ring().state());
-        this.clusters = Stream.concat(Stream.of(ownCluster), rules.linksToAsk(links).stream())
-                .toList();
+        this.clusters = Stream.concat(Stream.of(ownCluster), links.stream()).toList();
         this.batches = candidates.batches().iterator();
         this.ringsToPass = new long[clusters.size()];
-        ringsToPass[0] = rules.ringToPass(node.asOf());
     }
 
     /** Keys that wait for the next run. */
@@ -129,7 +125,7 @@ final class CollectionRun {
     /** A cluster that is not asked could bring an old value back through one that is (rules.md L10). */
     private boolean areAllAsked(List<PeerReply.Vouched> answers) {
         for (int i = 1; i < answers.size(); i++) {
-            if (!rules.asksAllOf(answers.get(i).links(), clusters)) {
+            if (!clusters.containsAll(answers.get(i).links())) {
                 inTheWay.add(clusters.get(i));
                 return false;
             }
@@ -157,14 +153,11 @@ final class CollectionRun {
                 });
     }
 
+    /** Between the first question and the rise of the floor, an old value may have moved to a member that had answered (rules.md G2). */
     private void askAgain() {
         VouchedBatch first = vouched.peek();
         if (first == null) {
             done.run();
-            return;
-        }
-        if (!rules.asksTwice()) {
-            collect(first.positions);
             return;
         }
         List<KeyDigest> keys = first.batch.keys(first.batch.all());
@@ -188,7 +181,7 @@ final class CollectionRun {
 
     /** Clears the positions of the keys for which a cluster does not repeat its first answer. */
     private void confirm(BitSet positions, PeerReply.Vouched first, PeerReply.Vouched second, long ringToPass) {
-        if (second.floor() <= ringToPass || !rules.hasSameMembers(first, second)) {
+        if (second.floor() <= ringToPass || !hasSameMembers(first, second)) {
             positions.clear();
             return;
         }
@@ -196,9 +189,22 @@ final class CollectionRun {
         first.testimonies().forEach(testimony -> held.put(testimony.moment().node(), testimony.holding()));
         for (Testimony testimony : second.testimonies()) {
             positions.andNot(testimony.objecting());
-            positions.andNot(
-                    rules.changed(held.getOrDefault(testimony.moment().node(), new BitSet()), testimony.holding()));
+            // Also a member that has gained the record may have held an old value in between (rules.md G3).
+            BitSet changed = (BitSet) testimony.holding().clone();
+            changed.xor(held.getOrDefault(testimony.moment().node(), new BitSet()));
+            positions.andNot(changed);
         }
+    }
+
+    /** Whether a cluster had the same members at both questions, and no other in between (rules.md G9). */
+    private static boolean hasSameMembers(PeerReply.Vouched first, PeerReply.Vouched second) {
+        return first.admitted() == second.admitted() && nodesOf(first).equals(nodesOf(second));
+    }
+
+    private static List<NodeId> nodesOf(PeerReply.Vouched vouched) {
+        return vouched.testimonies().stream()
+                .map(testimony -> testimony.moment().node())
+                .toList();
     }
 
     private void collect(BitSet confirmed) {

@@ -134,12 +134,7 @@ public final class Collector {
         boolean gathers = !backsOff
                 && !node.ring().state().paused()
                 && unreachable().isEmpty()
-                && local
-                        .rules()
-                        .lifecycle()
-                        .linksToAsk(MemberPoll.linksOf(node.ring().state()))
-                        .stream()
-                        .allMatch(links::isOpen);
+                && MemberPoll.linksOf(node.ring().state()).stream().allMatch(links::isOpen);
         limitCollection();
         DueWalk walk = new DueWalk(local, vouching, folding, throttle, gathers, gathers ? null : walked);
         walk.run(() -> {

@@ -76,9 +76,7 @@ final class ExpiryWalk {
         }
         WriteBatch batch = new WriteBatch();
         table.delete(batch, reminder);
-        if (lookup instanceof Lookup.Found found
-                && log.feedOf(found.record()).isOn()
-                && local.rules().changes().logsExpiries()) {
+        if (lookup instanceof Lookup.Found found && log.feedOf(found.record()).isOn()) {
             int expiry = ChangeLog.nextExpiry(found.record());
             if (expiry <= local.nowSeconds()) {
                 logged.increment();

@@ -1,7 +1,6 @@
 package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.ChangeLog;
 import dev.quorate.core.replica.LocalReplica;
@@ -27,7 +26,6 @@ final class FeedRewind {
     private final LocalReplica local;
     private final NodeContext node;
     private final ChangeLog log;
-    private final ClockRules rules;
     private final BackgroundThrottle throttle;
     private boolean superseded;
     private boolean repeatsPage;
@@ -36,7 +34,6 @@ final class FeedRewind {
         this.local = local;
         this.node = local.node();
         this.log = local.changes();
-        this.rules = local.rules().clocks();
         this.throttle = throttle;
     }
 
@@ -46,11 +43,7 @@ final class FeedRewind {
         trim.wipe(() -> {
             // Keys that were logged during the wipe have lost their entries too.
             log.suspend(true);
-            if (rules.restartsFeeds()) {
-                restartFeeds();
-            } else {
-                resume();
-            }
+            restartFeeds();
         });
     }
 
@@ -100,7 +93,6 @@ final class FeedRewind {
     private boolean isMisdated(StoredRecord record) {
         int rewoundSeconds = local.clockMark().rewoundSeconds();
         return log.feedOf(record).isOn()
-                && rules.logsExpiriesAgain()
                 && (record.changedSeconds() > log.nowSeconds()
                         || ChangeLog.nextExpiry(record.changedAt(rewoundSeconds)) <= record.changedSeconds());
     }

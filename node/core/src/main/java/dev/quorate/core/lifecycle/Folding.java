@@ -25,7 +25,7 @@ final class Folding {
     Folding(LocalReplica local, int ownCluster) {
         this.local = local;
         this.node = local.node();
-        this.rules = local.rules().versions().counters();
+        this.rules = local.versions().counters();
         this.ownCluster = ownCluster;
         this.folded =
                 node.metrics().counter("counters_folded_total", "Records of counters whose old shares were folded");
@@ -59,8 +59,9 @@ final class Folding {
                 local.keyspace().shareGroupOf(held.key(), ownCluster),
                 node.self().number(),
                 held.own() == null ? 0 : held.own().boot());
+        // Continued after the fold, an open share below the cut would count twice. So the second answer closes it.
         return rules.openShares(state, held.own(), self).stream().noneMatch(cut::covers)
-                || !rules.closesShare(secondQuestion)
+                || !secondQuestion
                 || replace(key.hash(), held, new StoredRecord(held.key(), held.object(), null, held.hints()));
     }
 

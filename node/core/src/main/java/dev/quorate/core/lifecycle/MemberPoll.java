@@ -1,7 +1,6 @@
 package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
@@ -10,6 +9,7 @@ import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,14 +28,9 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
         if (!ring.allows(Feature.COLLECTING)) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (step instanceof PeerRequest.Vouch vouch) {
-            askAll(
-                    ring,
-                    vouch.keys(),
-                    member -> onlyFor(member, vouch),
-                    timeout,
-                    replies -> answer.accept(joined(ring, replies)));
+            askAll(ring, member -> onlyFor(member, vouch), timeout, replies -> answer.accept(joined(ring, replies)));
         } else if (step instanceof PeerRequest.Collect collect) {
-            askAll(ring, collect.keys(), member -> collect, timeout, replies -> answer.accept(PeerReply.Pong.INSTANCE));
+            askAll(ring, member -> collect, timeout, replies -> answer.accept(PeerReply.Pong.INSTANCE));
         } else if (step instanceof PeerRequest.RaiseFloor raise && raise.above() != 0) {
             answer.accept(watchFloor(raise.above()));
         } else {
@@ -65,12 +60,11 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
 
     private void askAll(
             RingState ring,
-            List<KeyDigest> keys,
             Function<NodeId, PeerRequest> request,
             Duration timeout,
             Consumer<Collection<PeerReply>> then) {
-        List<NodeId> members =
-                local.rules().lifecycle().witnesses(ring.table(), keys.get(0).hash());
+        // All members, since any of them may keep an old value as a fallback (rules.md G1).
+        List<NodeId> members = ring.table().members().stream().map(Member::id).toList();
         SortedMap<NodeId, PeerReply> replies = new TreeMap<>();
         for (NodeId member : members) {
             local.node().ask(member, own, request.apply(member), timeout, reply -> {
@@ -92,7 +86,8 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
                 return PeerReply.Refused.NOT_READY;
             }
             testimonies.addAll(vouched.testimonies());
-            floor = local.rules().lifecycle().commonFloor(floor, vouched.floor());
+            // A floor protects only as far as every member enforces it (rules.md G7).
+            floor = Math.min(floor, vouched.floor());
         }
         return vouched(testimonies, floor, ring);
     }

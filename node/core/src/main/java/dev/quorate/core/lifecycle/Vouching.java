@@ -6,8 +6,8 @@ import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
-import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
@@ -24,7 +24,6 @@ import java.util.function.Consumer;
 final class Vouching {
     private final LocalReplica local;
     private final NodeContext node;
-    private final LifecycleRules rules;
     private final Folding folding;
     private final Metrics.Counter collected;
 
@@ -32,7 +31,6 @@ final class Vouching {
         this.folding = folding;
         this.local = local;
         this.node = local.node();
-        this.rules = local.rules().lifecycle();
         this.collected = node.metrics().counter("tombstones_collected_total", "Deleted and expired records removed");
     }
 
@@ -65,9 +63,11 @@ final class Vouching {
                 },
                 () -> {
                     for (Testimony.Moment first : request.since()) {
-                        if (first.node().equals(node.self()) && !rules.isSameProcess(first.boot(), now.boot())) {
+                        if (first.node().equals(node.self()) && first.boot() != now.boot()) {
+                            // A crash may have undone what the first answer saw (rules.md G4).
                             objecting.set(0, hashes.size());
-                        } else if (first.node().equals(node.self()) && rules.remembersRemovals()) {
+                        } else if (first.node().equals(node.self())) {
+                            // It may have held an old value between the questions, and passed it on (rules.md G5).
                             objecting.or(local.records().removals().removedSince(first.removals(), hashes));
                         }
                     }
@@ -91,12 +91,8 @@ final class Vouching {
         Bucket bucket = local.keyspace().bucketOf(held.key());
         return !Ballots.areIn(held.object())
                 || bucket != null
-                        && local.rules()
-                                .consensus()
-                                .mayCollect(
-                                        Ballots.of(held.object()),
-                                        bucket,
-                                        node.ring().state().floor());
+                        && Ballots.of(held.object()).highest()
+                                < TermBase.of(bucket, node.ring().state().floor());
     }
 
     /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */

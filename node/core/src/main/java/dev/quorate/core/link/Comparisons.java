@@ -98,7 +98,7 @@ final class Comparisons implements ComparisonRun.RunListener {
         left.clear();
         SlotTable table = node.table();
         for (int slot = 0; slot < table.slots(); slot++) {
-            if (leads(slot) && context.rules().compares()) {
+            if (leads(slot)) {
                 int end = MerkleTree.endLeaf(slot, table.log2Slots());
                 for (int leaf = MerkleTree.firstLeaf(slot, table.log2Slots());
                         leaf < end;

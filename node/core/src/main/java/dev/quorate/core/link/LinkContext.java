@@ -1,7 +1,6 @@
 package dev.quorate.core.link;
 
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.replica.LinkRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
@@ -29,9 +28,5 @@ record LinkContext(LocalReplica local, LinkConfig config, BackgroundThrottle thr
 
     NodeContext node() {
         return local.node();
-    }
-
-    LinkRules rules() {
-        return local.rules().links();
     }
 }

@@ -41,7 +41,8 @@ public final class LinkReceiver {
         if (request instanceof PeerRequest.Replicate replicate && replicate.cause() == PeerRequest.Cause.LINK) {
             // A cluster whose release names no ring is below level 3, and so holds every collection up.
             long asOf = replicate.asOf() == 0 ? node.asOf() : replicate.asOf();
-            store(replicate.key(), local.rules().links().toMerge(replicate.object()), asOf, timeout, answer);
+            // The object keeps its own dots, so it supersedes here exactly what it does there (rules.md L6).
+            store(replicate.key(), replicate.object(), asOf, timeout, answer);
         } else if (request instanceof PeerRequest.SyncRange range && range.hashesOnly()) {
             compare(range, answer);
         } else {
@@ -68,8 +69,8 @@ public final class LinkReceiver {
         // For each owner this is a repair: storage under pressure refuses it before the writes of clients.
         PeerRequest.Replicate merge = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.READ_REPAIR, asOf)
                 .underRow(local.ownership().rowEpoch(hash));
-        Delivery delivery =
-                new Delivery(key, hash, owners, local.rules().links().ownersFor(bucket), answer);
+        // The other cluster forgets the write after the answer, so W owners must have it on disk (rules.md L5).
+        Delivery delivery = new Delivery(key, hash, owners, bucket.w(), answer);
         // The other owners cannot tell it from a repair, which is no demand, so this node counts for all.
         local.work().written(hash, object.valueBytes(), owners.size());
         // This node first, so that a hint finds the merged record.
@@ -117,7 +118,7 @@ public final class LinkReceiver {
             if (reply.refusal() == PeerReply.Refusal.STALE_RING) {
                 local.whole().fetchRing(owner, () -> {});
             } else if (reply.refusal() != null && reply.refusal() != PeerReply.Refusal.RECORD_TOO_LARGE) {
-                side.keeper().keep(key, hash, owner, true);
+                side.keeper().keep(key, hash, owner);
             }
             count(owner, reply);
         }

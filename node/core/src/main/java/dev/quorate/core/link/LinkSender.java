@@ -165,8 +165,9 @@ final class LinkSender {
 
         private void send(StoredRecord record) {
             Key key = record.key();
-            PeerRequest request = PeerRequest.Replicate.of(
-                    key, context.rules().toSend(record.object()), PeerRequest.Cause.LINK, asOf);
+            // All siblings are sent, since the context claims to have seen each one that the object lacks
+            // (rules.md L4).
+            PeerRequest request = PeerRequest.Replicate.of(key, record.object(), PeerRequest.Cause.LINK, asOf);
             remote.call(request, reply -> answered(key, reply));
             // A call that ends at once has not left this node.
             if (!ended) {

@@ -212,7 +212,8 @@ final class Outbox implements LinkMarks.MarkedKeys {
         Waiting waiting = sent(hash);
         Mark again = waiting.again;
         forget(waiting);
-        if (context.rules().markStays(again != null) && again != null) {
+        if (again != null) {
+            // The acknowledgement does not cover a write that came after the record was read (rules.md L3).
             // With the time of the later write, or the lag of a busy key would grow for ever.
             add(again, Stage.FRESH);
         } else {

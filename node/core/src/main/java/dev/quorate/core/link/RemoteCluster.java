@@ -220,7 +220,8 @@ final class RemoteCluster {
         }
         Long own = context.local().keyspace().digests().get(bucket.id());
         Long theirs = greeting.bucketDigests().get(bucket.id());
-        return own != null && theirs != null && context.rules().carries(own, theirs);
+        // The same bytes must mean the same value in both clusters (rules.md L8).
+        return own != null && own.equals(theirs);
     }
 
     /** @param then receives null if there was no answer */

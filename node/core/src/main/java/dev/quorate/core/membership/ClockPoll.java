@@ -8,7 +8,6 @@ import dev.quorate.core.runtime.ClusterClock.TimeSetting;
 import dev.quorate.core.runtime.ClusterClock.Trust;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,6 @@ final class ClockPoll {
 
     private final long machineOrigin;
     private final boolean votesItself;
-    private final IntUnaryOperator clocksNeeded;
     private final List<OriginRange> walls = new ArrayList<>();
     private int electorate;
     private boolean hasAbstention;
@@ -41,10 +39,9 @@ final class ClockPoll {
     private long leadMillis = ClusterClock.ANY_DOUBT;
 
     /** @param peers the number of other nodes with a say, reachable or not */
-    ClockPoll(long machineOrigin, boolean votesItself, int peers, IntUnaryOperator clocksNeeded) {
+    ClockPoll(long machineOrigin, boolean votesItself, int peers) {
         this.machineOrigin = machineOrigin;
         this.votesItself = votesItself;
-        this.clocksNeeded = clocksNeeded;
         this.electorate = peers + (votesItself ? 1 : 0);
         if (votesItself) {
             walls.add(new OriginRange(machineOrigin, machineOrigin));
@@ -128,18 +125,23 @@ final class ClockPoll {
         return hasMajority() ? new OriginRange(highest(OriginRange::earliest), lowest(OriginRange::latest)) : null;
     }
 
+    /** Any majority has a right clock in it, if only a minority is wrong. */
+    private int majority() {
+        return electorate / 2 + 1;
+    }
+
     private boolean hasMajority() {
-        return walls.size() >= clocksNeeded.applyAsInt(electorate);
+        return walls.size() >= majority();
     }
 
     /** The highest value that a majority reaches. */
     private long highest(ToLongFunction<OriginRange> bound) {
-        return sorted(bound)[walls.size() - clocksNeeded.applyAsInt(electorate)];
+        return sorted(bound)[walls.size() - majority()];
     }
 
     /** The lowest value that a majority does not exceed. */
     private long lowest(ToLongFunction<OriginRange> bound) {
-        return sorted(bound)[clocksNeeded.applyAsInt(electorate) - 1];
+        return sorted(bound)[majority() - 1];
     }
 
     private long[] sorted(ToLongFunction<OriginRange> bound) {

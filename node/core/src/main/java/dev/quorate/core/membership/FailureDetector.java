@@ -45,7 +45,6 @@ final class FailureDetector {
     // The exchanges of gossip, whose view this class judges.
     private final Gossip gossip;
     private final Runnable spread;
-    private final Membership.DownRule rule;
     private long[] grewAtNanos;
     private boolean[] unreachable;
     private long[] unreachableSinceNanos;
@@ -77,7 +76,6 @@ final class FailureDetector {
             Gossip gossip,
             SelfAnnouncement own,
             Runnable spread,
-            Membership.DownRule rule,
             MembershipListener listener) {
         this.node = node;
         this.config = config;
@@ -87,7 +85,6 @@ final class FailureDetector {
         this.own = own;
         this.listener = listener;
         this.spread = spread;
-        this.rule = rule;
         int size = members.size();
         this.grewAtNanos = new long[size];
         Arrays.fill(grewAtNanos, node.clock().nanos());
@@ -301,7 +298,8 @@ final class FailureDetector {
     private void judge(int index) {
         List<NodeId> standing = standingAccusers(index);
         int hosts = hostsOf(standing).size();
-        boolean down = hosts > 0 && rule.isDown(hosts, members.sourcesNeeded(index));
+        // A single node's bad connections must not be enough, so two hosts have to accuse it if the cluster has them.
+        boolean down = hosts > 0 && hosts >= members.sourcesNeeded(index);
         Verdict before = judged[index];
         Verdict now = stops(index)
                 ? Verdict.SHUTDOWN

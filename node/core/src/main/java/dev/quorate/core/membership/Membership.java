@@ -30,15 +30,6 @@ public final class Membership implements PeerCalls.Verdicts {
     /** Members that learn at once that this node stops; gossip informs the others. */
     private static final int GOODBYES_AT_ONCE = 16;
 
-    /**
-     * Decides whether so many accusing hosts are enough for DOWN. Safety depends on it, so it stands with the other
-     * rules of that kind.
-     */
-    @FunctionalInterface
-    public interface DownRule {
-        boolean isDown(int sources, int needed);
-    }
-
     /** The node whose member this is. */
     public interface Host {
         /** 0 to 100. */
@@ -67,12 +58,7 @@ public final class Membership implements PeerCalls.Verdicts {
     private boolean spreading;
 
     public Membership(
-            NodeContext node,
-            MembershipConfig config,
-            BootSource boots,
-            DownRule downRule,
-            Host host,
-            MembershipListener listener) {
+            NodeContext node, MembershipConfig config, BootSource boots, Host host, MembershipListener listener) {
         this.node = node;
         this.host = host;
         this.config = config;
@@ -96,7 +82,7 @@ public final class Membership implements PeerCalls.Verdicts {
                 detector().succeeded();
             }
         });
-        this.detector = new FailureDetector(node, config, gossip, own, this::spread, downRule, listener);
+        this.detector = new FailureDetector(node, config, gossip, own, this::spread, listener);
         node.ring().onChange((before, now) -> follow(now));
     }
 

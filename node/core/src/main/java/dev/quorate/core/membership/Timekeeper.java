@@ -1,7 +1,6 @@
 package dev.quorate.core.membership;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -32,7 +31,7 @@ public final class Timekeeper {
 
     private final NodeContext node;
     private final ClusterClock clock;
-    private final ClockRules rules;
+    private final Electorate electorate;
     private final Consumer<TimeSetting> publisher;
     private final MembershipListener listener;
     private final Metrics.Counter moves;
@@ -44,10 +43,10 @@ public final class Timekeeper {
 
     /** @param publisher passes a setting to the clocks of all loops */
     public Timekeeper(
-            NodeContext node, ClockRules rules, Consumer<TimeSetting> publisher, MembershipListener listener) {
+            NodeContext node, Electorate electorate, Consumer<TimeSetting> publisher, MembershipListener listener) {
         this.node = node;
         this.clock = node.time();
-        this.rules = rules;
+        this.electorate = electorate;
         this.publisher = publisher;
         this.listener = listener;
 
@@ -78,9 +77,6 @@ public final class Timekeeper {
      */
     public void start(long sinceNanos, Runnable then) {
         startedNanos = sinceNanos;
-        if (!rules.asksAtStart()) {
-            setting = new TimeSetting(Trust.AGREED, clock.machineOriginMillis(), 0, ClusterClock.ANY_SLACK, 0);
-        }
         clock.afterPoll(() -> {
             pollLater();
             then.run();
@@ -140,13 +136,12 @@ public final class Timekeeper {
         private boolean over;
 
         PollRound() {
-            List<NodeId> electorate = rules.electorate(
+            List<NodeId> voting = electorate.of(
                     node.self(), node.table().members().stream().map(Member::id).toList());
-            this.peers = electorate.stream()
+            this.peers = voting.stream()
                     .filter(member -> !member.equals(node.self()))
                     .toList();
-            this.answers = new ClockPoll(
-                    clock.machineOriginMillis(), electorate.contains(node.self()), peers.size(), rules::clocksNeeded);
+            this.answers = new ClockPoll(clock.machineOriginMillis(), voting.contains(node.self()), peers.size());
         }
 
         void begin() {

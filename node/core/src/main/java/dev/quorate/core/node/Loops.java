@@ -30,15 +30,13 @@ public final class Loops {
 
     private final int own;
     private final List<EventLoop> loops;
-    private final LoopRules rules;
     private final int[] unconfirmed;
     // Of those, the ones for which no confirmation has been asked.
     private final int[] unasked;
 
-    public Loops(int own, List<EventLoop> loops, LoopRules rules) {
+    public Loops(int own, List<EventLoop> loops) {
         this.own = own;
         this.loops = List.copyOf(loops);
-        this.rules = rules;
         this.unconfirmed = new int[loops.size()];
         this.unasked = new int[loops.size()];
     }
@@ -120,7 +118,8 @@ public final class Loops {
         if (from == to) {
             task.run();
         } else {
-            rules.pass(loops.get(to), task);
+            // Tasks from one loop to another keep their order (rules.md C8).
+            loops.get(to).execute(task);
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.core.storage.ExpiryTable;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CounterState;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.Tally;
@@ -33,7 +34,6 @@ public final class ChangeLog {
     private final NodeContext node;
     private final Lifetimes lifetimes;
     private final HybridClock clock;
-    private final ChangeRules rules;
     private final ChangeTable table;
     private final ExpiryTable expiries;
     private final LoggedKeys loggedKeys = new LoggedKeys();
@@ -47,7 +47,6 @@ public final class ChangeLog {
         this.node = local.node();
         this.lifetimes = local.lifetimes();
         this.clock = local.hybridClock();
-        this.rules = local.rules().changes();
         this.table = new ChangeTable(node.storage());
         this.expiries = new ExpiryTable(node.storage());
         this.logged = node.metrics().counter("changes_logged_total", "Entries added to the change log");
@@ -112,7 +111,7 @@ public final class ChangeLog {
 
     /** A record as a scan gets it. A coordinator with a slower clock must not show a value whose expiry was logged before the consumer's cursor (X11). */
     VersionedObject toScan(StoredRecord record) {
-        boolean hides = feedOf(record).isOn() && rules.ownersJudgeExpiryInScans() && !Ballots.areIn(record.object());
+        boolean hides = feedOf(record).isOn() && !Ballots.areIn(record.object());
         return hides ? Lifetimes.shownAt(record.object(), nowSeconds()) : record.object();
     }
 
@@ -128,7 +127,6 @@ public final class ChangeLog {
      */
     boolean isCopy(PeerRequest.Replicate request, KeyHash hash) {
         return request.changedSeconds() != 0
-                && rules.copiesKeepAge()
                 && (request.moveAttempt() != null
                         || local.recovering().mayLack(hash)
                         || local.ownership().isAddedOwner(request.key(), hash));
@@ -141,7 +139,7 @@ public final class ChangeLog {
         if (!feed.isOn()) {
             return record;
         }
-        if (!digestChanged || !rules.isChange(held, record)) {
+        if (!digestChanged || !isChange(held, record)) {
             return held == null || record.changedSeconds() != 0 ? record : record.changedAt(held.changedSeconds());
         }
         int nowSeconds = nowSeconds();
@@ -149,16 +147,27 @@ public final class ChangeLog {
         int copiedSeconds = held == null ? record.changedSeconds() : 0;
         if (copiedSeconds == 0) {
             logChange(batch, hash, record, nowSeconds);
-        } else if (rules.logsCopy(copiedSeconds, nowSeconds - lifetimes.keptSeconds(feed))) {
+        } else if (copiedSeconds >= nowSeconds - lifetimes.keptSeconds(feed)) {
+            // The copy may be the only trace of a change that a consumer has not read (changes.md X5).
             append(batch, hash, record, copiedSeconds);
         }
-        StoredRecord dated =
-                record.changedAt(copiedSeconds == 0 ? nowSeconds : rules.changedOfCopy(copiedSeconds, nowSeconds));
+        // A time that is ahead of this node's clock could hide an expiry that is still to come here.
+        StoredRecord dated = record.changedAt(copiedSeconds == 0 ? nowSeconds : Math.min(copiedSeconds, nowSeconds));
         int expiry = nextExpiry(dated);
         if (expiry != DueTable.NEVER && (held == null || held.changedSeconds() == 0 || nextExpiry(held) > expiry)) {
             expiries.add(batch, expiry, hash);
         }
         return dated;
+    }
+
+    /** Whether a record with a new digest is logged, whoever sent it. Ballots alone change nothing that a client sees (changes.md X1). */
+    private static boolean isChange(@Nullable StoredRecord held, StoredRecord record) {
+        if (!Ballots.areIn(record.object())) {
+            return true;
+        }
+        RegisterState before = RegisterState.of(held == null ? null : held.object());
+        RegisterState after = RegisterState.of(record.object());
+        return before.version() != after.version() || before.expiryMillis() != after.expiryMillis();
     }
 
     /** Logs a record that stays as it is, and commits the batch. Call it inside an update of the key. */
@@ -188,21 +197,17 @@ public final class ChangeLog {
                 time + Math.floorMod(local.range().loop() - time, local.range().loops());
         clock.startAt(stamp);
         local.clockMark().coverIn(batch);
-        table.add(
-                batch,
-                new ChangeTable.LogEntry(record.key(), hash, rules.stamp(stamp, record.object()), copiedSeconds));
+        // The stamp is this node's time, so a late write lands ahead of every reader (changes.md X1).
+        table.add(batch, new ChangeTable.LogEntry(record.key(), hash, stamp, copiedSeconds));
         logged.increment();
         onGrowth.run();
     }
 
     /** After the next barrier of storage, no change is ever logged at or before this stamp (X2). */
     void closeAt(long stamp) {
-        if (rules.movesClocks()) {
-            clock.startAt(stamp);
-        }
-        if (rules.forgetsLoggedKeys()) {
-            loggedKeys.clear();
-        }
+        clock.startAt(stamp);
+        // A reader may pass the present entries, so their keys must be logged again when they change (changes.md X1).
+        loggedKeys.clear();
         WriteBatch batch = new WriteBatch();
         local.clockMark().coverIn(batch);
         local.clockMark().advanceFeeds(lifetimes.nowSeconds());

@@ -40,7 +40,6 @@ public final class ChangePages {
     private final LocalReplica local;
     private final NodeContext node;
     private final ChangeLog log;
-    private final ChangeRules rules;
     private final BackgroundThrottle throttle;
     private final Metrics.Counter damaged;
 
@@ -48,7 +47,6 @@ public final class ChangePages {
         this.local = local;
         this.node = local.node();
         this.log = local.changes();
-        this.rules = local.rules().changes();
         this.throttle = throttle;
         this.damaged = node.metrics().counter("changes_damaged_total", "Pages of the change log with a damaged entry");
         throttle.limit(BackgroundActivity.CHANGES, RECORDS_PER_SECOND, RateRange.UNLIMITED);
@@ -98,11 +96,12 @@ public final class ChangePages {
             this.request = request;
             this.end = end;
             this.answer = answer;
-            this.deliveredBeforeSeconds = rules.deliveredBefore(
-                    request.horizonSeconds(), local.lifetimes().marginSeconds());
+            // The horizon comes from another node's clock, which may differ by the margin (changes.md X6).
+            this.deliveredBeforeSeconds =
+                    request.horizonSeconds() - local.lifetimes().marginSeconds();
             LogPosition position = request.position();
-            boolean known =
-                    position.equals(PeerRequest.ChangePage.AT_END) || rules.isSameLog(position.logId(), end.logId());
+            // A position means nothing in another log, such as that of a new disk (changes.md X3).
+            boolean known = position.equals(PeerRequest.ChangePage.AT_END) || position.logId() == end.logId();
             this.start = known ? position.stamp() : Lifetimes.hybridTimeOf(deliveredBeforeSeconds) - 1;
             this.coveredTo = start;
             this.maxKeys = Math.max(1, local.range().share(request.maxKeys()));
@@ -114,7 +113,7 @@ public final class ChangePages {
                         if (page == null || !hasFeed(request) || !log.servesUpTo(end.stamp())) {
                             answer.accept(PeerReply.Refused.NOT_READY);
                         } else if (!page.damaged().isEmpty()
-                                || rules.isTrimmed(start, log.table().trimmedTo(request.bucketId()))) {
+                                || start < log.table().trimmedTo(request.bucketId())) {
                             damaged.add(page.damaged().isEmpty() ? 0 : 1);
                             answer.accept(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
                         } else {
@@ -205,14 +204,11 @@ public final class ChangePages {
                     last == end.stamp(),
                     ring == node.asOf() ? ring : 0,
                     log.nowSeconds());
-            if (rules.pageWaitsForDisk()) {
-                Watched.whenComplete(
-                        node.storage().barrier(),
-                        node.loop(),
-                        (durable, failure) -> answer.accept(failure == null ? page : PeerReply.Refused.NOT_READY));
-            } else {
-                answer.accept(page);
-            }
+            // The page waits until its entries, its records and the clock's mark are durable (changes.md X2).
+            Watched.whenComplete(
+                    node.storage().barrier(),
+                    node.loop(),
+                    (durable, failure) -> answer.accept(failure == null ? page : PeerReply.Refused.NOT_READY));
         }
     }
 }

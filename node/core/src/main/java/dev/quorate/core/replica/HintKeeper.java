@@ -43,9 +43,9 @@ public final class HintKeeper {
 
     /** Whether this node, as a fallback, can store the object for that owner. Counts the refusal if not. */
     boolean takes(StoredRecord record, NodeId owner) {
-        boolean takes = record.hintFor(owner) != null
-                || hasRoomFor(owner)
-                || local.rules().hints().mayDoWithout(false);
+        // A fallback never stores a write without its hint, since nothing else would deliver it to an owner
+        // (rules.md A9, A10).
+        boolean takes = record.hintFor(owner) != null || hasRoomFor(owner);
         if (!takes) {
             refused.increment();
         }
@@ -56,7 +56,7 @@ public final class HintKeeper {
      * The record with a hint for that owner, or without one if there is no room. A fallback has to check {@link #takes}
      * first.
      */
-    public StoredRecord withHint(StoredRecord record, NodeId owner, boolean ownsKey) {
+    public StoredRecord withHint(StoredRecord record, NodeId owner) {
         if (record.hintFor(owner) != null) {
             return record;
         }
@@ -64,20 +64,17 @@ public final class HintKeeper {
             dropped.increment();
             return record;
         }
-        if (!ownsKey && !local.rules().hints().fallbackStoresHint()) {
-            return record;
-        }
         return record.withHint(owner, hybridClock.last());
     }
 
     /** Adds a hint to the present record of the key. */
-    public void keep(Key key, KeyHash hash, NodeId owner, boolean ownsKey) {
+    public void keep(Key key, KeyHash hash, NodeId owner) {
         boolean accepted = local.records().update(key, hash, lookup -> {
             if (!(lookup instanceof Lookup.Found found)) {
                 return;
             }
             StoredRecord held = found.record();
-            StoredRecord hinted = withHint(held, owner, ownsKey);
+            StoredRecord hinted = withHint(held, owner);
             if (hinted == held) {
                 return;
             }

@@ -32,19 +32,15 @@ public final class Lifetimes {
     private final NodeContext node;
     private final Keyspace keyspace;
     private final LifecycleConfig config;
-    private final LifecycleRules rules;
     private final VersionRules versions;
-    private final ChangeRules changes;
     // No share has this number.
     private int foldingCluster = -1;
 
-    Lifetimes(NodeContext node, Keyspace keyspace, LifecycleConfig config, SafetyRules rules) {
+    Lifetimes(NodeContext node, Keyspace keyspace, LifecycleConfig config, VersionRules versions) {
         this.node = node;
         this.keyspace = keyspace;
         this.config = config;
-        this.rules = rules.lifecycle();
-        this.versions = rules.versions();
-        this.changes = rules.changes();
+        this.versions = versions;
     }
 
     /** From now on, counters with many shares of that cluster are due. Call it before the first write. */
@@ -97,11 +93,16 @@ public final class Lifetimes {
             // Most values do not expire, and need no look at the clock.
             if (values.get(i).expires()
                     && !RegisterState.isChosenValue(values.get(i))
-                    && !rules.isShown(values.get(i), nowSeconds())) {
+                    && !isShown(values.get(i), nowSeconds())) {
                 values.remove(i);
             }
         }
         return values;
+    }
+
+    /** Whether clients see a sibling (rules.md E1). */
+    private static boolean isShown(Sibling sibling, int nowSeconds) {
+        return sibling.isValue() && sibling.expirySeconds() > nowSeconds;
     }
 
     /** The same as clients get them: a counter as a decimal number, and each item of a set once. */
@@ -179,28 +180,30 @@ public final class Lifetimes {
         int nowSeconds = nowSeconds();
         int wanted = expiryAfter(seconds);
         UnaryOperator<Sibling> extension = sibling -> {
-            if (!sibling.expires() || !rules.isShown(sibling, nowSeconds)) {
+            if (!sibling.expires() || !isShown(sibling, nowSeconds)) {
                 return sibling;
             }
             // Each of the two may be later than the write, and the lower one keeps the expiry within what a later
             // context says.
             int written = Math.min(writtenSeconds(sibling), object.secondsOf(sibling));
+            // No touch extends a value beyond the longest life of its bucket (rules.md E4).
             int expiry = bucket.longestLifeSeconds() == 0
                     ? wanted
-                    : (int) Math.min(wanted, rules.latestExpiry(bucket, written));
+                    : (int) Math.min(wanted, written + 1L + bucket.longestLifeSeconds());
             long gain = (long) expiry - sibling.expirySeconds();
             return gain > 0 && (10 * gain >= seconds || expiry < wanted) ? sibling.withExpiry(expiry) : sibling;
         };
+        // The siblings keep their dots: a new write would survive a concurrent delete (rules.md E3).
         return object.siblings().stream().allMatch(sibling -> extension.apply(sibling) == sibling)
                 ? null
-                : rules.touched(object, extension);
+                : object.map(extension);
     }
 
     /** The object as an answer in which every clock, also a slower one, hides the values that have expired here. Never store it. */
     public VersionedObject withExpiredHidden(VersionedObject object) {
         int nowSeconds = nowSeconds();
         return object.map(
-                sibling -> sibling.expires() && !rules.isShown(sibling, nowSeconds) ? sibling.withExpiry(1) : sibling);
+                sibling -> sibling.expires() && !isShown(sibling, nowSeconds) ? sibling.withExpiry(1) : sibling);
     }
 
     /** Whether this node may remove the object without asking any other: its bucket was dropped, or all that it superseded has expired everywhere. */
@@ -209,11 +212,21 @@ public final class Lifetimes {
         if (bucket == null) {
             return keyspace.isDropped(key);
         }
-        long pastEnds = rules.pastEndsSeconds(bucket, object);
+        long pastEnds = pastEndsSeconds(bucket, object);
         return pastEnds != Sibling.NO_EXPIRY
                 && node.time().isAgreed()
                 && hasEnded(object)
                 && nowSeconds() > pastEnds + config.grace().toSeconds() + endedKeptSeconds(bucket.feed());
+    }
+
+    /**
+     * When all that an object has ever superseded has expired, on every disk; {@link Sibling#NO_EXPIRY} if its bucket does not guarantee that
+     * (rules.md G11). The context counts, since a clock that was ahead may have written what a right one replaced (E5).
+     */
+    private static long pastEndsSeconds(Bucket bucket, VersionedObject object) {
+        return bucket.longestLifeSeconds() == 0
+                ? Sibling.NO_EXPIRY
+                : object.context().latestSeconds() + 1L + bucket.longestLifeSeconds();
     }
 
     /** The object as an answer in which every clock hides the values and shares that have expired by that second. Never store it. */
@@ -238,7 +251,7 @@ public final class Lifetimes {
     }
 
     private long endedKeptSeconds(ChangeFeed feed) {
-        return feed.isOn() && changes.keepsEndedRecords() ? keptSeconds(feed) : 0;
+        return feed.isOn() ? keptSeconds(feed) : 0;
     }
 
     /** Whether an ended record has to stay, so that a transfer can pass its end on to the readers of a feed (changes.md X8). */
@@ -257,9 +270,9 @@ public final class Lifetimes {
         return HybridClock.ofMillis(1000 * (Sibling.EPOCH_SECONDS + seconds));
     }
 
-    /** Whether the object is neither sent, asked for, stored nor read any more. */
+    /** Whether the object is neither sent, asked for, stored nor read any more. The others would give it back for as long as one has it (rules.md E7). */
     public boolean isWithheld(Key key, VersionedObject object) {
-        return isForgettable(key, object) && !rules.exchangesForgettable();
+        return isForgettable(key, object);
     }
 
     /** The epoch below which this cluster should fold its shares of a counter; 0 if the record needs no folding. */
@@ -291,7 +304,7 @@ public final class Lifetimes {
     public long keptUntilSeconds(StoredRecord record) {
         Bucket bucket = keyspace.bucketOf(record.key());
         long pastEnds =
-                bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : rules.pastEndsSeconds(bucket, record.object());
+                bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : pastEndsSeconds(bucket, record.object());
         long kept = bucket == null ? 0 : endedKeptSeconds(bucket.feed());
         return Math.max(endSeconds(record.object()), Math.max(pastEnds, lastEventSeconds(record)) + kept);
     }

@@ -26,13 +26,11 @@ public final class LinkMarks {
 
     private final NodeContext node;
     private final ReplicaTable records;
-    private final LinkRules rules;
     private List<MarkedKeys> links = List.of();
 
-    LinkMarks(NodeContext node, ReplicaTable records, LinkRules rules) {
+    LinkMarks(NodeContext node, ReplicaTable records) {
         this.node = node;
         this.records = records;
-        this.rules = rules;
     }
 
     public void markFor(List<? extends MarkedKeys> present) {
@@ -45,21 +43,14 @@ public final class LinkMarks {
         if (links.isEmpty()) {
             return records.commit(hash, held, record);
         }
-        if (rules.marksWithRecord()) {
-            return records.commit(hash, held, record, marks(hash, record));
-        }
-        CompletionStage<Storage.Durable> durable = records.commit(hash, held, record);
-        node.commitWithoutWaiting(marks(hash, record));
-        return durable;
+        // In one batch, so that no crash keeps a write and loses its mark (rules.md L2).
+        return records.commit(hash, held, record, marks(hash, record));
     }
 
-    /** This node merges the object of another one into {@code held}. */
+    /** This node merges the object of another one into {@code held}. Only writes of clients mark a key, so that nothing can go round (rules.md L7). */
     void merged(PeerRequest.Replicate request, KeyHash hash, @Nullable StoredRecord held) {
         if (links.isEmpty() || held == null) {
             return;
-        }
-        if (rules.marksMerges()) {
-            node.commitWithoutWaiting(marks(hash, held));
         }
         if (request.cause() == PeerRequest.Cause.CLIENT && supersedesAll(request.object(), held.object())) {
             links.forEach(link -> link.overwrittenElsewhere(hash));

@@ -17,12 +17,14 @@ import dev.quorate.core.storage.HybridClockMark;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
+import dev.quorate.core.storage.ObjectDigest;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +50,7 @@ public final class LocalReplica {
     private final ShardRange range;
     private final Keyspace keyspace;
     private final ReplicationConfig config;
-    private final SafetyRules rules;
+    private final VersionRules versions;
     private final HybridClock hybridClock;
     private final Lifetimes lifetimes;
     private final ClockGate clockGate;
@@ -74,31 +76,27 @@ public final class LocalReplica {
             Keyspace keyspace,
             ReplicationConfig config,
             LifecycleConfig lifecycle,
-            SafetyRules rules,
             boolean recovers) {
         this.node = node;
         this.whole = whole;
         this.range = range;
         this.keyspace = keyspace;
         this.config = config;
-        this.rules = rules;
-        RecordCodec codec = rules.recordCodec();
+        Metrics.Counter conflicts = node.metrics()
+                .counter(
+                        "dot_conflict_total",
+                        "Merges that found two values with one dot: a node was restored or copied (rules.md A14)");
+        this.versions = new VersionRules((kept, dropped) -> conflicts.increment());
+        RecordCodec codec = new RecordCodec();
         this.hybridClock = new HybridClock(node.clock(), node.metrics());
-        this.lifetimes = new Lifetimes(node, keyspace, lifecycle, rules);
+        this.lifetimes = new Lifetimes(node, keyspace, lifecycle, versions);
         this.clockGate = new ClockGate(node, keyspace);
         this.refusedOld = node.metrics().counter("objects_refused_old_total", "Objects refused: read below the floor");
-        this.tree = new MerkleTree(node.storage(), rules.objectDigest(keyspace.hashSeed()));
+        this.tree = new MerkleTree(node.storage(), new ObjectDigest(keyspace.hashSeed()));
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());
         this.records = new ReplicaTable(
-                node.storage(),
-                node.loop(),
-                codec,
-                tree,
-                rebuild,
-                lifetimes::dueSeconds,
-                rules.queuesBehindReadForMerge(),
-                node.metrics());
-        this.marks = new LinkMarks(node, records, rules.links());
+                node.storage(), node.loop(), codec, tree, rebuild, lifetimes::dueSeconds, node.metrics());
+        this.marks = new LinkMarks(node, records);
         IntSupplier fenceSize = () -> node.table().width()
                 - keyspace.smallestQuorum(node.ring().state().growth())
                 + 1;
@@ -151,25 +149,27 @@ public final class LocalReplica {
 
     /** Whether an object that was read under that ring must not be stored. Ask inside the update: the floor may rise while that waits for its read. */
     public boolean refusesAsOld(long asOf) {
-        boolean old = rules.lifecycle().isBelowFloor(asOf, node.ring().state().floor());
+        // It was read so long ago that its tombstone may be gone (rules.md G6).
+        boolean old = asOf < node.ring().state().floor();
         if (old) {
             refusedOld.increment();
         }
         return old;
     }
 
-    /** Whether this node, which has stored a conditional or plain write with these dots, knows another value of the key. */
+    /** Whether this node, which has stored a conditional or plain write with these dots, knows another value of the key (rules.md W3). */
     public Contest contest(Key key, KeyHash hash, VersionedObject held, List<Dot> written) {
         // Nearly every write finds only itself.
         if (!held.dots().equals(written)) {
             List<Sibling> shown = lifetimes.shown(held);
-            if (rules.lifecycle().holdsAnother(shown, written)) {
+            if (shown.stream().anyMatch(sibling -> !written.contains(sibling.dot()))) {
                 return Contest.CONTESTED;
             }
             boolean holdsEnded = held.siblings().stream()
                     .anyMatch(sibling -> !written.contains(sibling.dot()) && !shown.contains(sibling));
-            if (holdsEnded && !rules.plainWrites().ignoresEndedSiblings()) {
+            if (holdsEnded) {
                 // A concurrent delete or an expired value. The write is not alone, but leaves no sibling to resolve.
+                // What that one replaced may live on at another owner (rules.md O2).
                 return Contest.UNKNOWN;
             }
         }
@@ -177,12 +177,9 @@ public final class LocalReplica {
             // Its word counts only beside that of a majority of the old owners, which know all earlier writes.
             return Contest.ALONE;
         }
-        // The receiver of a slot may own it already, and have taken other writes.
+        // The receiver of a slot may own it already, and have taken other writes (rules.md W4).
         boolean mayLackWrites = recovering.mayLack(hash) || moving.proxyOf(ownership.slot(hash)) != null;
-        return ownership.owners(key, hash).contains(node.self())
-                        && rules.lifecycle().canTellAlone(mayLackWrites)
-                ? Contest.ALONE
-                : Contest.UNKNOWN;
+        return ownership.owners(key, hash).contains(node.self()) && !mayLackWrites ? Contest.ALONE : Contest.UNKNOWN;
     }
 
     /**
@@ -236,8 +233,8 @@ public final class LocalReplica {
         return config;
     }
 
-    public SafetyRules rules() {
-        return rules;
+    public VersionRules versions() {
+        return versions;
     }
 
     public HybridClock hybridClock() {

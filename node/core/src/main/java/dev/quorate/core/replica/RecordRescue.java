@@ -136,7 +136,7 @@ public final class RecordRescue {
 
         private void add(@Nullable VersionedObject object) {
             if (object != null) {
-                merged = merged == null ? object : local.rules().versions().merge(merged, object);
+                merged = merged == null ? object : local.versions().merge(merged, object);
             }
         }
 

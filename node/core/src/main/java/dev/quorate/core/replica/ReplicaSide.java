@@ -171,7 +171,7 @@ public final class ReplicaSide {
                     return;
                 }
             }
-            if (lookup instanceof Lookup.Damaged && !local.rules().damageIsAbsence()) {
+            if (lookup instanceof Lookup.Damaged) {
                 rescue.start(key, hash);
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
                 return;
@@ -184,7 +184,7 @@ public final class ReplicaSide {
             }
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
             StoredRecord merged =
-                    local.lifetimes().toStore(held, local.rules().versions().merge(held, key, incoming));
+                    local.lifetimes().toStore(held, local.versions().merge(held, key, incoming));
             if (held == null && local.changes().isCopy(request, hash)) {
                 if (!local.changes().feedOf(merged).isOn()) {
                     // One of the two nodes has an old ring. The copy may be the only trace of an unread change.
@@ -199,16 +199,12 @@ public final class ReplicaSide {
                     answer.accept(new PeerReply.Refused(PeerReply.Refusal.HINTS_FULL));
                     return;
                 }
-                merged = keeper.withHint(merged, fallbackFor, false);
+                merged = keeper.withHint(merged, fallbackFor);
             }
             if (merged == held) {
                 noOps.increment();
-                acknowledge(
-                        request,
-                        hash,
-                        merged.object(),
-                        local.rules().noOpWaitsForBarrier() ? local.records().barrier(hash) : null,
-                        answer);
+                // The record that it was compared with may not be durable yet (rules.md A4).
+                acknowledge(request, hash, merged.object(), local.records().barrier(hash), answer);
             } else if (!local.fits(merged)) {
                 tooLarge.increment();
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
@@ -219,12 +215,7 @@ public final class ReplicaSide {
                     keeper.kept();
                 }
                 CompletionStage<Storage.Durable> durable = local.records().commit(hash, held, merged);
-                acknowledge(
-                        request,
-                        hash,
-                        merged.object(),
-                        local.rules().acknowledgesOnlyDurable() ? durable : null,
-                        answer);
+                acknowledge(request, hash, merged.object(), durable, answer);
             }
         });
         if (!accepted) {
@@ -271,14 +262,14 @@ public final class ReplicaSide {
     }
 
     private void readHere(Key key, KeyHash hash, boolean forTouch, Consumer<PeerReply> answer) {
-        boolean recovering = local.recovering().mayLack(hash);
-        if (recovering && !local.rules().recoveringAnswersReads()) {
+        // A node that may have lost acknowledged writes must not count for a read quorum (rules.md A7).
+        if (local.recovering().mayLack(hash)) {
             notReady.increment();
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
             return;
         }
         local.records().read(key, hash, lookup -> {
-            if (lookup instanceof Lookup.Damaged && !local.rules().damageIsAbsence()) {
+            if (lookup instanceof Lookup.Damaged) {
                 rescue.start(key, hash);
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
                 return;
@@ -330,21 +321,17 @@ public final class ReplicaSide {
         });
     }
 
-    /** {@code durable} null acknowledges at once, which only a planted mistake does. */
+    /** A write is acknowledged only when no crash can undo it (rules.md A4). */
     private void acknowledge(
             PeerRequest.Replicate request,
             KeyHash hash,
             VersionedObject merged,
-            @Nullable CompletionStage<Storage.Durable> durable,
+            CompletionStage<Storage.Durable> durable,
             Consumer<PeerReply> answer) {
-        if (durable == null) {
-            answer.accept(PeerReply.Replicated.INSTANCE);
-            return;
-        }
         Watched.whenComplete(durable, node.loop(), (done, failure) -> {
             // A failed log has ended the process, or soon will. The write may have been applied, so no answer is the
             // only correct one.
-            if (failure == null || local.rules().failedCommitIsDurable()) {
+            if (failure == null) {
                 answer.accept(
                         request.conditional()
                                 ? new PeerReply.Replicated(local.contest(
@@ -365,14 +352,12 @@ public final class ReplicaSide {
 
     /** A new owner may have copied the slot from here while the request waited (rules.md H3). */
     private boolean isOfFormerPhase(PeerRequest.Replicate request) {
-        return request.rowEpoch() != PeerRequest.Keyed.ANY_ROW
-                && request.rowEpoch() < ownership.phaseEpoch()
-                && local.rules().growth().followsPhase();
+        return request.rowEpoch() != PeerRequest.Keyed.ANY_ROW && request.rowEpoch() < ownership.phaseEpoch();
     }
 
     private boolean isStale(PeerRequest.Replicate request, KeyHash hash) {
         long theirs = request.rowEpoch();
-        return theirs != PeerRequest.Keyed.ANY_ROW && local.rules().rowIsStale(theirs, ownership.rowEpoch(hash));
+        return theirs != PeerRequest.Keyed.ANY_ROW && theirs < ownership.rowEpoch(hash);
     }
 
     /** Whether storage takes no write of this kind now. If so, the refusal has been sent. */

@@ -123,7 +123,7 @@ public final class ScanPages {
     private void answerWhenDurable(PeerRequest.ScanPage request, PeerReply reply, Consumer<PeerReply> answer) {
         boolean votes = reply instanceof PeerReply.PageScanned page
                 && page.records().stream().anyMatch(record -> Ballots.areIn(record.object()));
-        if (!votes || !local.rules().consensus().waitsForDisk()) {
+        if (!votes) {
             answer.accept(reply);
             return;
         }

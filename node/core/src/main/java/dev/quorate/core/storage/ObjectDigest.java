@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * checksum of its value. The checksum is included so that one dot with two values is noticed (rules.md A14). Contexts
  * are not included, because replicas with equal siblings may have different ones. Confined to the event loop.
  */
-public class ObjectDigest {
+public final class ObjectDigest {
     private static final int SIBLING_LENGTH =
             Integer.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES + 1 + Integer.BYTES;
 
@@ -28,7 +28,7 @@ public class ObjectDigest {
     }
 
     public long of(KeyHash key, VersionedObject object) {
-        List<Sibling> siblings = inOrder(object);
+        List<Sibling> siblings = object.siblings();
         if (object.counter() != null) {
             // Its dot never changes, so 32 bits of checksum alone would decide repair and collection.
             return hash.hash(key.toBytes().concat(siblings.get(0).value()).unsafeArray())
@@ -57,10 +57,5 @@ public class ObjectDigest {
             }
         }
         return hash.hash(bytes.array()).high();
-    }
-
-    /** The siblings in an order that depends only on themselves. */
-    protected List<Sibling> inOrder(VersionedObject object) {
-        return object.siblings();
     }
 }

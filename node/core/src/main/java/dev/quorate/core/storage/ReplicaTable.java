@@ -52,7 +52,6 @@ public final class ReplicaTable {
     private final RecordCodec codec;
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
-    private final boolean queues;
     // Only used for look-ups: its order is never visible. Has a key only while a read of it is under way.
     private final Map<KeyHash, ArrayDeque<Update>> waiting = new HashMap<>();
     private final Metrics.Counter queued;
@@ -64,7 +63,6 @@ public final class ReplicaTable {
     private @Nullable Journal journal;
     private SoleCopies soleCopies = SoleCopies.NONE;
 
-    /** {@code queues} is false only where the simulation shows that it must be true. */
     public ReplicaTable(
             Storage storage,
             EventLoop loop,
@@ -72,7 +70,6 @@ public final class ReplicaTable {
             MerkleTree tree,
             LeafRebuild rebuild,
             DueTable.Schedule schedule,
-            boolean queues,
             Metrics metrics) {
         this.due = new DueTable(storage, schedule);
         this.storage = storage;
@@ -80,7 +77,6 @@ public final class ReplicaTable {
         this.codec = codec;
         this.tree = tree;
         this.rebuild = rebuild;
-        this.queues = queues;
         this.hints = new HintTable(storage, loop, metrics);
         this.queued = metrics.counter("updates_queued_total", "Updates that waited behind a read");
         this.refused = metrics.counter("updates_refused_total", "Updates refused: too many");
@@ -145,22 +141,22 @@ public final class ReplicaTable {
 
     /**
      * Looks up a key and runs {@code body} with the result, while other updates of the key wait: they see what it
-     * commits before it returns.
+     * commits before it returns. Two updates that read the same old record would lose one of their writes (rules.md A3).
      *
      * @return false if too many wait already; then the body never runs
      */
     public boolean update(Key key, KeyHash hash, Consumer<Lookup> body) {
-        return update(new Update(key, hash, body, queues), hash);
+        return update(new Update(key, hash, body, true), hash);
     }
 
     /** The same by hash, whatever the key is. */
     public boolean update(KeyHash hash, Consumer<Lookup> body) {
-        return update(new Update(null, hash, body, queues), hash);
+        return update(new Update(null, hash, body, true), hash);
     }
 
     private boolean update(Update update, KeyHash hash) {
         ArrayDeque<Update> ahead = waiting.isEmpty() ? null : waiting.get(hash);
-        if (ahead == null || !queues) {
+        if (ahead == null) {
             update.start();
             return true;
         }

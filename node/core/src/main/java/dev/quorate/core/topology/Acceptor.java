@@ -38,7 +38,6 @@ final class Acceptor {
 
     private static final int BALLOT_BYTES = Integer.BYTES + Long.BYTES + Integer.BYTES;
 
-    private final RegisterRules rules;
     private final CurrentRing adopted;
     private final Storage storage;
     private final EventLoop loop;
@@ -49,8 +48,7 @@ final class Acceptor {
     private byte written = FORGETFUL;
     private boolean forgetful;
 
-    Acceptor(RegisterRules rules, CurrentRing adopted, Storage storage, EventLoop loop, Metrics metrics) {
-        this.rules = rules;
+    Acceptor(CurrentRing adopted, Storage storage, EventLoop loop, Metrics metrics) {
         this.adopted = adopted;
         this.storage = storage;
         this.loop = loop;
@@ -65,7 +63,7 @@ final class Acceptor {
     CompletionStage<Void> load(boolean mayHaveVoted) {
         return storage.get(Table.META, PROMISED)
                 .thenAccept(bytes -> {
-                    forgetful = mayHaveVoted && rules.forgetfulVotersAbstain();
+                    forgetful = mayHaveVoted;
                     if (bytes != null) {
                         promised = ballot(bytes);
                         written = bytes.at(BALLOT_BYTES);
@@ -117,7 +115,8 @@ final class Acceptor {
     }
 
     void prepare(Ballot ballot, RingVersion known, Consumer<PeerReply> answer) {
-        if (!rules.mayPromise(ballot.compareTo(promised))) {
+        // Only a greater ballot gets a promise, so that no two proposers share one.
+        if (ballot.compareTo(promised) <= 0) {
             refuse(answer);
             return;
         }
@@ -222,10 +221,6 @@ final class Acceptor {
 
     private void store(WriteBatch batch, Runnable answer) {
         CompletionStage<Storage.Durable> stored = storage.commit(batch);
-        if (!rules.answersOnlyDurable()) {
-            answer.run();
-            return;
-        }
         Watched.whenComplete(stored, loop, (durable, failure) -> {
             // After a failed sync it is unknown what the next process will read, so the voter does not answer.
             if (failure == null) {

@@ -15,17 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Over that connection the node proves its identity; then a voter proposes a ring with the new addresses. Confined to the event loop.
  */
 final class AddressChanges {
+    private static final int TICKS_FOR_EACH_VOTER = 3;
+
     /** What a member reported over a connection that this node opened to it. */
     private record Sighting(String uuid, NodeAddresses addresses) {}
 
-    private final RegisterRules rules;
     private final SortedMap<NodeId, Sighting> found = new TreeMap<>();
     // How often the ring was found out of date, by member.
     private final SortedMap<NodeId, Integer> ticks = new TreeMap<>();
-
-    AddressChanges(RegisterRules rules) {
-        this.rules = rules;
-    }
 
     void found(NodeId node, String uuid, NodeAddresses addresses) {
         found.put(node, new Sighting(uuid, addresses));
@@ -54,17 +51,19 @@ final class AddressChanges {
             }
             int before = votersBefore.applyAsInt(node);
             int waited = ticks.merge(node, 1, Integer::sum) - 1;
-            if (before >= 0 && rules.mayProposeAddresses(before, waited)) {
+            // The first voter proposes at once. The others wait for those before them, but not for ever: one of those
+            // may not reach the member.
+            if (before >= 0 && waited >= before * TICKS_FOR_EACH_VOTER) {
                 moved.put(node, now);
             }
         });
         return moved.isEmpty() ? null : latest -> takeOver(latest, moved);
     }
 
-    /** Whether others wait for that voter to propose addresses. */
+    /** Whether others wait for that voter to propose addresses. One that has moved itself may not reach another member that moved. */
     boolean waitsFor(RingState ring, NodeId voter) {
         Sighting now = found.get(voter);
-        return now == null || !isNews(ring.node(voter), now) || rules.waitsForMovedVoters();
+        return now == null || !isNews(ring.node(voter), now);
     }
 
     private Change.Step takeOver(RingState ring, SortedMap<NodeId, Sighting> moved) {
@@ -81,10 +80,11 @@ final class AddressChanges {
         return any ? new Change.Step.To(edit.build()) : Change.Step.Done.INSTANCE;
     }
 
-    private boolean isNews(@Nullable NodeEntry entry, Sighting now) {
+    /** Only the data directory with which a member joined may change its addresses. The ring holds no uuid for founding members. */
+    private static boolean isNews(@Nullable NodeEntry entry, Sighting now) {
         return entry != null
                 && entry.status().isActive()
-                && rules.mayMoveWithDisk(entry.uuid(), now.uuid)
+                && (entry.uuid().isEmpty() || entry.uuid().equals(now.uuid))
                 && !entry.addresses().equals(now.addresses)
                 && now.addresses.problem() == null;
     }

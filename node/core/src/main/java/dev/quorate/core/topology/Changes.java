@@ -283,7 +283,7 @@ final class Changes {
      * the new ones could not be reached, no further change would be possible, not even back. The caller has to check
      * that first.
      */
-    static Change callVoters(List<NodeId> wanted, boolean jointly) {
+    static Change callVoters(List<NodeId> wanted) {
         return ring -> {
             if (!ring.newVoters().isEmpty() || wanted.isEmpty() || isSameSet(wanted, ring.voters())) {
                 return Step.Done.INSTANCE;
@@ -295,8 +295,7 @@ final class Changes {
                             Rejection.of(Reason.CHANGE_NOT_APPLICABLE).with("node", voter));
                 }
             }
-            RingEdit edit = ring.edit();
-            return new Step.To((jointly ? edit.voters(ring.voters(), wanted) : edit.voters(wanted, List.of())).build());
+            return new Step.To(ring.edit().voters(ring.voters(), wanted).build());
         };
     }
 

@@ -18,24 +18,21 @@ final class FeedRestarts {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final NodeContext node;
-    private final RegisterRules rules;
     private final RingKeeper keeper;
     private final Proposer proposer;
     private boolean reporting;
 
-    FeedRestarts(NodeContext node, RegisterRules rules, RingKeeper keeper, Proposer proposer) {
+    FeedRestarts(NodeContext node, RingKeeper keeper, Proposer proposer) {
         this.node = node;
-        this.rules = rules;
         this.keeper = keeper;
         this.proposer = proposer;
     }
 
     /** The catalog for the ring that follows {@code ring}. */
-    static BucketCatalog restarted(
-            RegisterRules rules, BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
+    static BucketCatalog restarted(BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
         return catalog.withBuckets(catalog.buckets().stream()
                 .map(bucket -> bucket.feed().isOn() && hasLostKeys.test(bucket)
-                        ? bucket.withFeed(rules.afterLoss(bucket.feed(), ring))
+                        ? bucket.withFeed(bucket.feed().restartedAfter(ring))
                         : bucket)
                 .toList());
     }
@@ -51,14 +48,18 @@ final class FeedRestarts {
 
     /** This node lacks records that it had. It repeats the change of the ring until that is committed. */
     void diskLost() {
-        if (!reporting && hasFeed(rules::losesKeysWithOneDisk)) {
+        if (!reporting && hasFeed(FeedRestarts::losesKeysWithOneDisk)) {
             reporting = true;
             node.timers().after(Duration.ZERO, this::report);
         }
     }
 
+    private static boolean losesKeysWithOneDisk(Bucket bucket) {
+        return bucket.n() == 1;
+    }
+
     private void report() {
-        restart(rules::losesKeysWithOneDisk, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
+        restart(FeedRestarts::losesKeysWithOneDisk, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
             reporting = !(outcome instanceof ChangeOutcome.Committed);
             if (reporting) {
                 node.timers().after(RETRY, this::report);
@@ -90,7 +91,6 @@ final class FeedRestarts {
     private Change change(RingVersion afterLoss, Predicate<Bucket> hasLostKeys) {
         return ring -> {
             BucketCatalog next = restarted(
-                    rules,
                     ring.buckets(),
                     ring.version(),
                     hasLostKeys.and(bucket -> bucket.feed().sinceRing() <= afterLoss.packed()));

@@ -1,7 +1,6 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
@@ -87,13 +86,14 @@ public final class GrowthChanges {
      *
      * @param announcedRing the packed version that a member has on its disk and uses; 0 if unknown
      */
-    static Change advance(ToLongFunction<NodeId> announcedRing, GrowthRules rules) {
+    static Change advance(ToLongFunction<NodeId> announcedRing) {
         return ring -> switch (ring.growth().phase()) {
             case IDLE -> Step.Done.INSTANCE;
             case COPYING -> ring.moves().isEmpty() && !ring.paused() ? switchReads(ring) : Step.Done.INSTANCE;
             // The successor of a dead owner needs the fence of both quorums until it has recovered.
+            // An old owner that lacks the switch may still read among the old owners alone (rules.md H5).
             case SWITCHING ->
-                ring.moves().isEmpty() && rules.mayFinish(oldOwnersBehind(ring, announcedRing))
+                ring.moves().isEmpty() && oldOwnersBehind(ring, announcedRing).isEmpty()
                         ? new Step.To(ring.edit()
                                 .growth(ring.growth().finished(nextEpoch(ring)))
                                 .build())

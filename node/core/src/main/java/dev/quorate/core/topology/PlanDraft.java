@@ -137,12 +137,12 @@ final class PlanDraft {
     }
 
     /** The ring after the plan is committed. */
-    RingState commit(RegisterRules rules) {
+    RingState commit() {
         RingEdit edit = ring.edit();
         after.values().forEach(edit::node);
         changes.keySet().forEach(edit::unstage);
         dropped.forEach(edit::cancel);
-        BucketCatalog catalog = FeedRestarts.restarted(rules, ring.buckets(), ring.version(), this::losesAllOwners);
+        BucketCatalog catalog = FeedRestarts.restarted(ring.buckets(), ring.version(), this::losesAllOwners);
         edit.buckets(catalog);
         if (begins != null) {
             edit.stage(StagedReplicas.NONE)

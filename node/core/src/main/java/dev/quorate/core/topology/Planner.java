@@ -38,15 +38,9 @@ final class Planner {
     private static final long MILLIS_PER_ADDED_REPLICA = 5;
 
     private final List<Bucket> configured;
-    private final RegisterRules rules;
 
     Planner(List<Bucket> configured) {
-        this(configured, new RegisterRules());
-    }
-
-    Planner(List<Bucket> configured, RegisterRules rules) {
         this.configured = List.copyOf(configured);
-        this.rules = rules;
     }
 
     private List<Bucket> buckets(RingState ring) {
@@ -81,7 +75,7 @@ final class Planner {
                 return new Step.Not(
                         Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString()));
             }
-            return new Step.To(draft.commit(rules));
+            return new Step.To(draft.commit());
         };
     }
 

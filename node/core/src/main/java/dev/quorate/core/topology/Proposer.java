@@ -52,7 +52,6 @@ final class Proposer {
     private final SortedSet<NodeId> abstaining = new TreeSet<>();
     private final NodeContext context;
     private final NodeId self;
-    private final RegisterRules rules;
     private final RingKeeper keeper;
     private final Acceptor acceptor;
     private final Deque<QueuedChange> line = new ArrayDeque<>();
@@ -68,11 +67,10 @@ final class Proposer {
     /** The round of the greatest ballot that this node made or received. */
     private long round;
 
-    Proposer(NodeContext context, RegisterRules rules, RingKeeper keeper, Acceptor acceptor) {
+    Proposer(NodeContext context, RingKeeper keeper, Acceptor acceptor) {
         this.context = context;
         Metrics metrics = context.metrics();
         this.self = context.self();
-        this.rules = rules;
         this.keeper = keeper;
         this.acceptor = acceptor;
         this.commits = metrics.counter("ring_commits_total", "Changes proposed here and committed");
@@ -140,7 +138,7 @@ final class Proposer {
 
     /** Makes a ballot greater than all that this node knows. */
     Ballot nextBallot(int generation) {
-        round = Math.max(round, rules.roundsToPass(acceptor.promised().round())) + 1;
+        round = Math.max(round, acceptor.promised().round()) + 1;
         return new Ballot(generation, round, self.number());
     }
 
@@ -378,24 +376,16 @@ final class Proposer {
                 return;
             }
             RingState value = found;
-            if (rules.adoptsBeforeAccept()) {
-                keeper.adopt(value, () -> {});
-            }
+            // A majority may not have accepted it, so it is written back before it is adopted or changed.
             if (needed().stream().noneMatch(ring -> sameVoters(ring, value))) {
                 writtenBack.increment();
-                if (rules.writesBackWhatItFinds()) {
-                    also = value;
-                    prepare();
-                } else {
-                    known = value;
-                    also = null;
-                    prepare();
-                }
+                also = value;
+                prepare();
                 return;
             }
-            if (rules.writesBackWhatItFinds() && (also != null || !value.equals(known))) {
+            if (also != null || !value.equals(known)) {
                 writtenBack.increment();
-                accept(value, value, true);
+                accept(value, true);
                 return;
             }
             if (inDoubt.contains(value)) {
@@ -432,12 +422,14 @@ final class Proposer {
         private void make(RingState agreed) {
             Change.Step step = work.change.on(agreed);
             if (step instanceof Change.Step.To to) {
-                if (rules.keepsAMajority() && leaving.addAll(removedVoters(agreed, to.next()))) {
+                // Voters that the change removes do not count in its prepare, so that the others can go on without
+                // them.
+                if (leaving.addAll(removedVoters(agreed, to.next()))) {
                     prepare();
                     return;
                 }
                 inDoubt.add(to.next());
-                accept(agreed, to.next(), false);
+                accept(to.next(), false);
             } else if (step instanceof Change.Step.Done) {
                 end(new ChangeOutcome.Committed(agreed));
             } else if (step instanceof Change.Step.Not not) {
@@ -475,10 +467,12 @@ final class Proposer {
             return false;
         }
 
-        private void accept(RingState base, RingState value, boolean isWriteBack) {
+        private void accept(RingState value, boolean isWriteBack) {
             phase++;
             accepted.clear();
-            List<RingState> quorums = quorumsFor(base, value, isWriteBack);
+            // The value needs the majorities that its ballot was prepared with, and those of its own voters.
+            List<RingState> quorums = new ArrayList<>(needed());
+            quorums.add(value);
             SortedSet<NodeId> voters = votersOf(quorums);
             outstanding = voters.size();
             answeredLast.clear();
@@ -495,27 +489,6 @@ final class Proposer {
             }
         }
 
-        private List<RingState> quorumsFor(RingState base, RingState value, boolean isWriteBack) {
-            List<RingState> quorums = new ArrayList<>();
-            quorums.addAll(needed());
-            if (!rules.writesBackWhatItFinds()) {
-                quorums.clear();
-                quorums.add(base);
-            }
-            if (isWriteBack || rules.changesVotersJointly()) {
-                quorums.add(value);
-            }
-            return quorums;
-        }
-
-        private boolean isAgreed(List<RingState> quorums, RingState value, boolean isWriteBack) {
-            if (isWriteBack || rules.acceptsByQuorumsOfPrepare()) {
-                return quorums.stream().allMatch(ring -> isQuorum(ring, accepted));
-            }
-            List<NodeId> toCome = value.newVoters();
-            return isMajority(toCome.isEmpty() ? value.voters() : toCome, accepted);
-        }
-
         private void acceptedBy(
                 NodeId voter,
                 List<RingState> quorums,
@@ -527,7 +500,7 @@ final class Proposer {
             if (reply instanceof PeerReply.RingAccepted) {
                 answeredLast.add(voter);
                 accepted.add(voter);
-                if (isAgreed(quorums, value, isWriteBack)) {
+                if (quorums.stream().allMatch(ring -> isQuorum(ring, accepted))) {
                     phase++;
                     committed(value, isWriteBack);
                     return;

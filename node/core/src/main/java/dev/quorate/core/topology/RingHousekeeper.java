@@ -53,7 +53,6 @@ final class RingHousekeeper {
 
     private final NodeContext context;
     private final NodeId self;
-    private final RegisterRules rules;
     private final RingKeeper keeper;
     private final Proposer proposer;
     private final Planner planner;
@@ -72,15 +71,14 @@ final class RingHousekeeper {
      */
     private @Nullable RingVersion balanced;
 
-    RingHousekeeper(NodeContext context, RegisterRules rules, RingKeeper keeper, Proposer proposer, Planner planner) {
+    RingHousekeeper(NodeContext context, RingKeeper keeper, Proposer proposer, Planner planner) {
         this.context = context;
         Metrics metrics = context.metrics();
         this.self = context.self();
-        this.rules = rules;
         this.keeper = keeper;
         this.proposer = proposer;
         this.planner = planner;
-        this.addressChanges = new AddressChanges(rules);
+        this.addressChanges = new AddressChanges();
         this.refused = metrics.counter("ring_reports_refused_total", "Transfer reports refused: too many");
         this.elsewhere = metrics.counter("ring_reports_elsewhere_total", "Transfer reports sent to another voter");
         metrics.gauge("ring_reports", "Transfer reports to be committed", () -> collected.size());
@@ -277,7 +275,7 @@ final class RingHousekeeper {
         SortedSet<NodeId> reached = new TreeSet<>(voters);
         reached.removeIf(voter -> !proposer.mayVote(voter));
         boolean possible = Proposer.isMajority(voters, reached);
-        Change call = Changes.callVoters(voters, rules.changesVotersJointly());
+        Change call = Changes.callVoters(voters);
         if (call.on(ring) instanceof Change.Step.To) {
             if (possible) {
                 return call;
@@ -287,16 +285,17 @@ final class RingHousekeeper {
                     .filter(voter -> !reached.contains(voter))
                     .forEach(voter -> proposer.ask(voter, PeerRequest.ReadAccepted.INSTANCE, reply -> {}));
         }
-        Change nextPhase = GrowthChanges.advance(announcedRing, rules.growth());
+        Change nextPhase = GrowthChanges.advance(announcedRing);
         if (nextPhase.on(ring) instanceof Change.Step.To) {
             return nextPhase;
         }
         if (ring.version().equals(balanced)) {
             return null;
         }
-        Change leaders = state -> rules.growth().mayReorder(state.growth())
-                ? planner.balanceLeaders().on(state)
-                : Change.Step.Done.INSTANCE;
+        // While the replicas grow, the places in a row say which owners are old (rules.md H6).
+        Change leaders = state -> state.growth().isUnderWay()
+                ? Change.Step.Done.INSTANCE
+                : planner.balanceLeaders().on(state);
         if (leaders.on(ring) instanceof Change.Step.To) {
             return leaders;
         }

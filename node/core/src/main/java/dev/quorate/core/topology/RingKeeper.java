@@ -67,7 +67,6 @@ final class RingKeeper {
     private final NodeContext context;
     private final NodeId self;
     private final CurrentRing ring;
-    private final RegisterRules rules;
     private final Deque<RingState> remembered = new ArrayDeque<>();
     private final List<AwaitedVersion> waiting = new ArrayList<>();
     private final List<Pull> pulls = new ArrayList<>();
@@ -86,12 +85,11 @@ final class RingKeeper {
     private boolean pulling;
     private @Nullable RingDelta lastDelta;
 
-    RingKeeper(NodeContext context, RegisterRules rules) {
+    RingKeeper(NodeContext context) {
         this.context = context;
         Metrics metrics = context.metrics();
         this.self = context.self();
         this.ring = context.ring();
-        this.rules = rules;
         this.fresh = new FreshDisk(context);
         this.adoptions = metrics.counter("ring_adoptions_total", "Ring states adopted");
         this.pullsFailed = metrics.counter("ring_pulls_failed_total", "Failed requests for a later ring");
@@ -159,9 +157,8 @@ final class RingKeeper {
 
     /** With the later ring, the disk would look up to date to every peer, also after a restart. A removed node needs that ring to learn of its removal. */
     private boolean mayStore(RingState committed) {
-        if (disk == Disk.EMPTY
-                || !committed.isActive(self)
-                || !rules.isOldCopy(version().packed(), committed.floor())) {
+        // A disk with records and a ring below the floor is a copy that may hold collected values (rules.md G10).
+        if (disk == Disk.EMPTY || !committed.isActive(self) || version().packed() >= committed.floor()) {
             return true;
         }
         if (disk == Disk.WITH_RECORDS) {
@@ -262,11 +259,9 @@ final class RingKeeper {
                 storeNext();
             }
         });
-        if (!rules.adoptsOnlyDurable()) {
-            adoptDurable(committed);
-        }
     }
 
+    /** A ring is used only once it is durable: a crash may keep what another loop wrote later, and lose the ring (rules.md C4). */
     private void adoptDurable(RingState committed) {
         if (ring.adopt(committed)) {
             adoptions.increment();

@@ -49,23 +49,21 @@ public final class Topology {
     private final List<Bucket> configured;
     private final BucketChanges bucketChanges;
     private final FeedRestarts feedRestarts;
-    private final RegisterRules rules;
     private @Nullable VoteRecall recall;
     private boolean loaded;
 
     /** @param buckets of the configuration; they count until the ring has taken them over */
-    public Topology(NodeContext context, List<Bucket> buckets, RegisterRules rules) {
+    public Topology(NodeContext context, List<Bucket> buckets) {
         this.context = context;
-        this.rules = rules;
-        this.keeper = new RingKeeper(context, rules);
-        this.acceptor = new Acceptor(rules, context.ring(), context.storage(), context.loop(), context.metrics());
-        this.proposer = new Proposer(context, rules, keeper, acceptor);
-        this.feedRestarts = new FeedRestarts(context, rules, keeper, proposer);
-        this.planner = new Planner(buckets, rules);
+        this.keeper = new RingKeeper(context);
+        this.acceptor = new Acceptor(context.ring(), context.storage(), context.loop(), context.metrics());
+        this.proposer = new Proposer(context, keeper, acceptor);
+        this.feedRestarts = new FeedRestarts(context, keeper, proposer);
+        this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
         this.bucketChanges = new BucketChanges(configured, () ->
                 (int) Math.max(1, context.clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS));
-        this.housekeeper = new RingHousekeeper(context, rules, keeper, proposer, planner);
+        this.housekeeper = new RingHousekeeper(context, keeper, proposer, planner);
     }
 
     /**
@@ -371,13 +369,21 @@ public final class Topology {
 
     /** @param keepsId false takes the next free id instead of the bucket's */
     public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(bucketChanges.create(rules.asCreated(bucket, context.random()), keepsId), timeout, done);
+        proposer.submit(bucketChanges.create(asCreated(bucket), keepsId), timeout, done);
     }
 
     /** @param freeId chooses an id that the catalog has never used, which replaces the bucket's */
     public void createBucket(
             Bucket bucket, ToIntFunction<BucketCatalog> freeId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(bucketChanges.create(rules.asCreated(bucket, context.random()), false, freeId), timeout, done);
+        proposer.submit(bucketChanges.create(asCreated(bucket), false, freeId), timeout, done);
+    }
+
+    /**
+     * A new counter bucket draws its share group. The cluster's number would not do: a cluster that is founded again has the same, and its shares
+     * would fall below the cut of a sum that a linked cluster has kept (rules.md N7).
+     */
+    private Bucket asCreated(Bucket asked) {
+        return asked.withNewShareGroup(context.random()::nextInt);
     }
 
     /** @param settings keeps id, n and the longest life; an {@link IllegalArgumentException} refuses the change */

@@ -36,11 +36,9 @@ final class GrowMove {
         this.move = move;
         RingState ring = node.ring().state();
         this.rowEpoch = ring.rowEpoch(move.slot());
-        this.sourcesLeft = new ArrayList<>(local.rules()
-                .growth()
-                .sources(ring.table()
-                        .owners(move.slot())
-                        .subList(0, ring.growth().sourcesOf(move.position()))));
+        // All old owners, since any one of them may have missed a write (rules.md H2).
+        this.sourcesLeft = new ArrayList<>(
+                ring.table().owners(move.slot()).subList(0, ring.growth().sourcesOf(move.position())));
         // The first source sends nearly all the data, so the old owners take turns in being the first.
         Collections.rotate(sourcesLeft, move.slot() + move.position());
         this.retryAtNanos = node.clock().nanos();
@@ -73,8 +71,9 @@ final class GrowMove {
             return null;
         }
         for (NodeId source : sourcesLeft) {
+            // An old owner that lacks the row may still take writes without the new owners (rules.md H2).
             boolean knowsRow = node.ring().state().isReachedBy(local.whole().ringOf(source), rowEpoch);
-            if (node.reachable(source) && local.rules().growth().mayCopyFrom(knowsRow)) {
+            if (node.reachable(source) && knowsRow) {
                 return source;
             }
         }

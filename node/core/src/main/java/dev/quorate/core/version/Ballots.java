@@ -40,6 +40,11 @@ public record Ballots(long promised, long accepted) {
         return new VersionedObject(CausalContext.EMPTY.withInterval(PROMISED, 1, term, 0), new Sibling[] {promise});
     }
 
+    /** Whether these ballots of an owner are a vote for the state with that ballot. Below a higher promise, the owner has only stored it (consensus.md P6). */
+    public boolean confirm(long ballot) {
+        return accepted == ballot && promised <= ballot;
+    }
+
     public long highest() {
         return Math.max(promised, accepted);
     }

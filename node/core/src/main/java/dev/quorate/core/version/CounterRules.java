@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes, merges and folds counters (rules.md N1 to N5, N8). It has no state, and only tests override it, to plant a mistake. */
-public class CounterRules {
+/** Changes, merges and folds counters (rules.md N1 to N5, N8).  It has no state. */
+public final class CounterRules {
     /** A counter with this many shares gets no further one until collection has folded some. */
     public static final int MAX_SHARES = 1024;
 
@@ -45,7 +45,7 @@ public class CounterRules {
         Dot name = write.dot();
         List<Tally.Share> open = openShares(state, held == null ? null : held.own(), name.actor());
         if (write.deletes()) {
-            state = delete(state, write);
+            state = delete(state);
         }
         if (write.amount().isPresent()) {
             if (write.ensuresExpiry() && state.endSeconds() == Sibling.NO_EXPIRY) {
@@ -96,13 +96,13 @@ public class CounterRules {
     }
 
     /** The shares to which this process may add, oldest first: those that it has opened while it held the record without interruption. */
-    public final List<Tally.Share> openShares(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
+    public List<Tally.Share> openShares(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
         Tally.Share first = openShare(state, own, self);
         return first == null ? List.of() : sharesFrom(first.name(), state);
     }
 
     /** The oldest share to which this process may add. Of any earlier one, a replica may have a later copy than this record (rules.md N2). */
-    public Tally.@Nullable Share openShare(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
+    private Tally.@Nullable Share openShare(CounterState state, StoredRecord.@Nullable OwnInterval own, Actor self) {
         if (own == null || own.boot() != self.boot()) {
             return null;
         }
@@ -122,7 +122,7 @@ public class CounterRules {
     }
 
     /** Whether an increment with that expiry fits the open share. An increment that counts never changes its expiry (rules.md N5). */
-    protected boolean mayContinue(Tally.Share open, int expirySeconds) {
+    private boolean mayContinue(Tally.Share open, int expirySeconds) {
         return open.expirySeconds() == expirySeconds;
     }
 
@@ -130,24 +130,24 @@ public class CounterRules {
      * Whether an open share may take an increment with another expiry, so that a counter does not fill up with its resets. All its increments must be
      * deleted. And it must not end before an older copy, which could then return without its delete (rules.md N5).
      */
-    protected boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
+    private boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
         return deleted && open.expirySeconds() < expirySeconds && expirySeconds != Sibling.NO_EXPIRY;
     }
 
     /** The deleted copy of a reused share stays as long as the share, or its increments would count again (rules.md N5). */
-    protected Tally extend(Tally deleted, Tally.Share reused, int expirySeconds) {
+    private Tally extend(Tally deleted, Tally.Share reused, int expirySeconds) {
         return deleted.with(reused.withExpiry(expirySeconds));
     }
 
     /** Schedules a delete of the increments that have no expiry. Adding them again with one would count them twice if two nodes did it (rules.md N8). */
-    protected CounterState expire(CounterState state, CounterWrite write) {
+    private CounterState expire(CounterState state, CounterWrite write) {
         SortedMap<Integer, Tally> delete = new TreeMap<>();
         delete.put(write.expirySeconds(), state.added().without(Tally.Share::expires));
         return state.scheduling(delete);
     }
 
     /** Marks the known increments as deleted, so that two concurrent deletes remove them once (rules.md N3). */
-    protected CounterState delete(CounterState state, CounterWrite write) {
+    private CounterState delete(CounterState state) {
         return new CounterState(state.added(), state.added());
     }
 
@@ -178,7 +178,7 @@ public class CounterRules {
     }
 
     /** Whether a merge has brought increments of an open share. Only this process adds to those, so it must have dropped them. */
-    protected boolean hasReturned(Tally merged, Tally before, int node, StoredRecord.OwnInterval own) {
+    private boolean hasReturned(Tally merged, Tally before, int node, StoredRecord.OwnInterval own) {
         for (Tally.Share share : merged.shares()) {
             Actor actor = share.name().actor();
             if (actor.node() == node
@@ -195,20 +195,16 @@ public class CounterRules {
     VersionedObject merge(VersionedObject a, VersionedObject b) {
         CounterState left = Objects.requireNonNull(a.counter());
         CounterState right = Objects.requireNonNull(b.counter());
+        // A share that a sum contains would count twice (rules.md N4).
         CounterState merged = left.with(
-                        withoutFolded(left.added().union(right.added())),
-                        withoutFolded(left.deleted().union(right.deleted())))
+                        left.added().union(right.added()).withoutFolded(),
+                        left.deleted().union(right.deleted()).withoutFolded())
                 .scheduling(right.scheduled());
         int seconds = Math.max(writtenSeconds(a), writtenSeconds(b));
         if (seconds == writtenSeconds(a) && merged.equals(left)) {
             return a;
         }
         return seconds == writtenSeconds(b) && merged.equals(right) ? b : merged.toObject(seconds);
-    }
-
-    /** Drops the shares that a sum contains (rules.md N4). */
-    protected Tally withoutFolded(Tally tally) {
-        return tally.withoutFolded();
     }
 
     /** The epoch below which that cluster should fold its shares, so that about half of {@code mostUnfolded} stay; 0 if it has no more than that limit. */
@@ -235,11 +231,6 @@ public class CounterRules {
         SortedMap<Integer, Tally> scheduled = new TreeMap<>(state.scheduled());
         scheduled.replaceAll((seconds, increments) -> increments.below(cut));
         return new CounterState(state.added().below(cut), state.deleted().below(cut)).scheduling(scheduled);
-    }
-
-    /** Whether a member that vouches for a cut closes its open shares if one is below it. Continued, that share would count twice (rules.md N4). */
-    public boolean closesShare(boolean secondQuestion) {
-        return secondQuestion;
     }
 
     /** The record of a counter with the shares below the cut added to their cluster's sum. */

@@ -2,8 +2,8 @@ package dev.quorate.core.version;
 
 import org.jspecify.annotations.Nullable;
 
-/** Orders the writes in a bucket of the type latest (rules.md T1, T2 and T4). It has no state, and only the simulation overrides it, to plant a mistake. */
-public class LatestRules {
+/** Orders the writes in a bucket of the type latest (rules.md T1, T2 and T4).  It has no state. */
+public final class LatestRules {
     /** In a client's context, the interval of this actor ends at the time of the sibling that the client saw. No node has this number. */
     private static final Actor CLOCK = new Actor(0, Integer.MAX_VALUE, 't');
 
@@ -13,7 +13,7 @@ public class LatestRules {
     }
 
     /** Whether a merge keeps {@code a} and not {@code b}, which has another dot. Tombstones and expired values take part (rules.md T1). */
-    protected boolean beats(Sibling a, Sibling b) {
+    boolean beats(Sibling a, Sibling b) {
         int byTime = Long.compareUnsigned(a.hybridTime(), b.hybridTime());
         return byTime != 0 ? byTime > 0 : a.dot().compareTo(b.dot()) > 0;
     }

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  *
  * <p>LMDB has no checksums, so this one is checked at every read. Has no state: any thread may use it.
  */
-public class RecordCodec {
+public final class RecordCodec {
     /** The result of {@link #bucketOf} for a damaged record. */
     public static final int UNKNOWN_BUCKET = -1;
 
@@ -104,7 +104,7 @@ public class RecordCodec {
         }
         int stored = Wire.fixed32At(array, CHECKSUM_AT);
         int actual = checksum(array);
-        if (!holds(stored, actual)) {
+        if (stored != actual) {
             throw new CorruptRecordException(
                     "checksum " + Integer.toHexString(actual) + " instead of " + Integer.toHexString(stored), null);
         }
@@ -178,11 +178,6 @@ public class RecordCodec {
             previous = owner;
         }
         return hints;
-    }
-
-    /** Whether the checksum matches. */
-    protected boolean holds(int storedChecksum, int actualChecksum) {
-        return storedChecksum == actualChecksum;
     }
 
     private static int checksum(byte[] array) {

@@ -14,10 +14,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes sets, whose items are siblings, so that the ordinary merge makes an observed-remove set (rules.md N6). It has no state, and only the
- * simulation overrides it, to plant a mistake.
+ * Changes sets, whose items are siblings, so that the ordinary merge makes an observed-remove set (rules.md N6). It has no state.
  */
-public class SetRules {
+public final class SetRules {
     /** A removal is remembered at least this long. */
     public static final Duration REMEMBERED = Duration.ofDays(30);
 
@@ -58,12 +57,12 @@ public class SetRules {
     }
 
     /** The interval of a superseded item is the only trace of its removal, so its age counts from now. */
-    protected CausalContext renewed(CausalContext context, Dot superseded, int nowSeconds) {
+    private CausalContext renewed(CausalContext context, Dot superseded, int nowSeconds) {
         return context.withInterval(superseded.actor(), superseded.sequence(), superseded.sequence(), nowSeconds);
     }
 
     /** Whether all replicas are taken to know of the removals in an interval of that age. */
-    protected boolean mayPrune(int ageSeconds) {
+    private boolean mayPrune(int ageSeconds) {
         return ageSeconds > REMEMBERED.toSeconds();
     }
 

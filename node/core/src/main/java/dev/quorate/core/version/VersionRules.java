@@ -14,27 +14,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides what a write supersedes and what a merge keeps. That no write is lost depends on these rules. They use only
  * their arguments, and have no state.
- *
- * <p>Not final, because the simulation tests its checker with planted mistakes: each overrides exactly one method here.
  */
-public class VersionRules {
+public final class VersionRules {
     /** If a client's put leaves more intervals than this, the oldest are pruned. */
     public static final int CONTEXT_ENTRIES_KEPT = 192;
 
     private final DotConflicts conflicts;
-    private final LatestRules latest;
-    private final CounterRules counters;
-    private final SetRules sets;
+    private final LatestRules latest = new LatestRules();
+    private final CounterRules counters = new CounterRules();
+    private final SetRules sets = new SetRules();
 
     public VersionRules(DotConflicts conflicts) {
-        this(conflicts, new LatestRules(), new CounterRules(), new SetRules());
-    }
-
-    public VersionRules(DotConflicts conflicts, LatestRules latest, CounterRules counters, SetRules sets) {
         this.conflicts = conflicts;
-        this.latest = latest;
-        this.counters = counters;
-        this.sets = sets;
     }
 
     public LatestRules latest() {
@@ -251,7 +242,7 @@ public class VersionRules {
      * The first of its own dots that a write may claim to have seen: all since the own interval began, if the record
      * was held without interruption in this boot; otherwise only the write itself.
      */
-    protected long ownFrom(@Nullable StoredRecord local, Dot dot) {
+    private long ownFrom(@Nullable StoredRecord local, Dot dot) {
         OwnInterval own = local == null ? null : local.own();
         return own != null && own.boot() == dot.actor().boot() ? own.from() : dot.sequence();
     }
@@ -261,7 +252,7 @@ public class VersionRules {
      * A pruned write may come back as a sibling from a replica that was unreachable, but nothing is lost. Used only for
      * writes of clients and answers to them: if merges pruned, replicas would repair each other for ever.
      */
-    protected CausalContext prune(CausalContext context, List<Dot> live) {
+    CausalContext prune(CausalContext context, List<Dot> live) {
         int entries = context.entryCount();
         boolean[] held = new boolean[entries];
         for (Dot dot : live) {
@@ -289,12 +280,12 @@ public class VersionRules {
     }
 
     /** Two copies of one write, of which one may have missed a touch (rules.md E2). */
-    protected Sibling laterExpiry(Sibling a, Sibling b) {
+    private Sibling laterExpiry(Sibling a, Sibling b) {
         return a.expirySeconds() >= b.expirySeconds() ? a : b;
     }
 
     /** One dot with two values: the choice must be the same on every node, and must be noticed. */
-    protected Sibling resolveConflict(Sibling a, Sibling b) {
+    private Sibling resolveConflict(Sibling a, Sibling b) {
         Sibling kept = a.compareContent(b) >= 0 ? a : b;
         conflicts.conflict(kept, kept == a ? b : a);
         return kept;
@@ -360,6 +351,11 @@ public class VersionRules {
             }
         }
         return Objects.equals(a.counter(), b.counter());
+    }
+
+    /** Whether a replica that holds {@code theirs}, null for nothing, needs a repair with {@code merged}. */
+    public boolean isStale(@Nullable VersionedObject theirs, VersionedObject merged) {
+        return theirs == null || !sameDots(theirs, merged);
     }
 
     /** The siblings that {@code seen} does not cover, with the written one inserted in order. */

@@ -3,7 +3,6 @@ package dev.quorate.core.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
-import dev.quorate.core.node.ClockRules;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import dev.quorate.core.runtime.ClusterClock.TimeSetting;
@@ -19,7 +18,7 @@ class ClockPollTest {
 
     /** The peers that answer do so at once, and do not know the cluster's time. */
     private static ClockPoll poll(int members, long own, long... answers) {
-        ClockPoll poll = new ClockPoll(own, true, members - 1, new ClockRules()::clocksNeeded);
+        ClockPoll poll = new ClockPoll(own, true, members - 1);
         for (long answer : answers) {
             poll.answered(new ClockReading(answer, answer, false), 0, 0);
         }

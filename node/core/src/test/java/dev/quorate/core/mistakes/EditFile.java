@@ -11,9 +11,11 @@ import java.util.stream.Stream;
 
 /**
  * The edits of one class, from the file with its simple name, so that they follow the class into another package. Blank lines separate the edits. Each
- * line is a comment after {@code #}, or begins with {@code import}, {@code mistake}, {@code find} or {@code replace}, and may be repeated.
+ * line is a comment after {@code #}, or begins with {@code import}, {@code member}, {@code mistake}, {@code find} or {@code replace}, and may be repeated.
+ *
+ * @param members the lines of fields and methods that the edits need
  */
-record EditFile(Path source, List<String> imports, List<Edit> edits) {
+record EditFile(Path source, List<String> imports, List<String> members, List<Edit> edits) {
     static final String FOLDER = "src/test/mistakes";
 
     /** Tests run in the folder of their module, and may edit its classes and those of core. */
@@ -47,7 +49,7 @@ record EditFile(Path source, List<String> imports, List<Edit> edits) {
             String find = String.join(" ", valuesOf("find", block));
             String replace = String.join(" ", valuesOf("replace", block));
             boolean isEdit = !mistakes.isEmpty() && !find.isEmpty();
-            String allowed = isEdit ? "#.*|(mistake|find|replace) .*" : "#.*|import .*";
+            String allowed = isEdit ? "#.*|(mistake|find|replace) .*" : "#.*|(import|member) .*";
             if (!block.lines().allMatch(line -> line.matches(allowed))) {
                 throw new AssertionError("an edit of " + source.getFileName() + " is malformed:\n" + block);
             }
@@ -55,7 +57,7 @@ record EditFile(Path source, List<String> imports, List<Edit> edits) {
                 edits.add(new Edit(mistakes, find, replace));
             }
         }
-        return new EditFile(source, valuesOf("import", text), edits);
+        return new EditFile(source, valuesOf("import", text), valuesOf("member", text), edits);
     }
 
     private static List<String> valuesOf(String keyword, String text) {
@@ -71,8 +73,9 @@ record EditFile(Path source, List<String> imports, List<Edit> edits) {
 
     String editedSource() {
         String added = imports.stream().map(name -> " import " + name + ";").collect(Collectors.joining());
-        return Edit.applyAll(source.getFileName().toString(), read(source), edits)
+        String edited = Edit.applyAll(source.getFileName().toString(), read(source), edits)
                 .replaceFirst("(?m)^package .*;", "$0" + added);
+        return edited.substring(0, edited.lastIndexOf('}')) + String.join("\n", members) + "}";
     }
 
     static List<Path> filesIn(Path folder) {

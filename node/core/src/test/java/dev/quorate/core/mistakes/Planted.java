@@ -47,7 +47,7 @@ public final class Planted {
         return mistake.equals(active);
     }
 
-    /** Counts from 1 since the mistake was switched on. An edit cannot add a field, so this is the state of those that need some. */
+    /** Counts from 1 since the mistake was switched on, so that an edit with state does the same in each run of a seed. */
     public static long next() {
         return ++count;
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
@@ -100,7 +99,7 @@ class GrowthChangesTest {
     }
 
     private static Change advanceWithAllAt(RingVersion announced) {
-        return GrowthChanges.advance(node -> announced.packed(), new GrowthRules());
+        return GrowthChanges.advance(node -> announced.packed());
     }
 
     @Test
@@ -232,7 +231,8 @@ class GrowthChangesTest {
     void theOnlyOldOwnerCannotBeFencedEvenAfterTheSwitch() {
         found(1, 4, "east");
         raiseTo(3);
-        apply(Changes.callVoters(Changes.votersFor(ring, node -> true), false));
+        apply(Changes.callVoters(Changes.votersFor(ring, node -> true)));
+        apply(Changes.seatVoters());
         apply(finishMoves());
         apply(advanceWithAllAt(ring.version()));
 

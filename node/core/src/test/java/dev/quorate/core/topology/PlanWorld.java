@@ -118,7 +118,7 @@ final class PlanWorld {
             }
             case 9 -> tryTo(new MoveReportBatch(List.of(new MoveReport.Left(any))));
             case 10 -> {
-                tryTo(Changes.callVoters(Changes.votersFor(ring, node -> true), true));
+                tryTo(Changes.callVoters(Changes.votersFor(ring, node -> true)));
                 tryTo(Changes.seatVoters());
             }
             default -> finishSome();

@@ -265,7 +265,7 @@ class PlannerLawTest {
         world.finishAll();
         world.tryTo(new MoveReportBatch(List.of(new MoveReport.Left(leaving))));
         assertThat(world.ring.nodes().get(leaving).status()).isEqualTo(NodeStatus.DRAINING);
-        world.make(Changes.callVoters(Changes.votersFor(world.ring, node -> true), true));
+        world.make(Changes.callVoters(Changes.votersFor(world.ring, node -> true)));
         assertThat(world.ring.newVoters()).doesNotContain(leaving).hasSize(3);
         world.make(Changes.seatVoters());
         world.make(new MoveReportBatch(List.of(new MoveReport.Left(leaving))));

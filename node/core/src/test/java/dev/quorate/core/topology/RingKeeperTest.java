@@ -24,10 +24,8 @@ class RingKeeperTest {
     private final List<RingVersion> oldCopies = new ArrayList<>();
 
     private RingKeeper newKeeper() {
-        return new RingKeeper(
-                SingleNode.ports(time, time, storage, time, new Capacity(1, 1, time))
-                        .context(SingleNode.ID, SingleNode.RING),
-                new RegisterRules());
+        return new RingKeeper(SingleNode.ports(time, time, storage, time, new Capacity(1, 1, time))
+                .context(SingleNode.ID, SingleNode.RING));
     }
 
     @BeforeEach

@@ -3,6 +3,8 @@ package dev.quorate.core.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import java.util.ArrayList;
@@ -27,55 +29,23 @@ class CounterExpiryLawTest {
     private static final int DAY = 86_400;
 
     enum Mistake {
-        A_SHARE_THAT_COUNTS_IS_REUSED(new CounterRules() {
-            @Override
-            protected boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
-                return super.mayReuse(open, true, expirySeconds);
-            }
-        }),
-        A_SHARE_IS_REUSED_FOR_A_SHORTER_LIFE(new CounterRules() {
-            @Override
-            protected boolean mayReuse(Tally.Share open, boolean deleted, int expirySeconds) {
-                return deleted && open.expires() && expirySeconds != NEVER;
-            }
-        }),
-        THE_DELETED_COPY_KEEPS_ITS_EXPIRY(new CounterRules() {
-            @Override
-            protected Tally extend(Tally deleted, Tally.Share reused, int expirySeconds) {
-                return deleted;
-            }
-        }),
-        LASTING_INCREMENTS_ARE_ADDED_AGAIN(new CounterRules() {
-            @Override
-            protected CounterState expire(CounterState state, CounterWrite write) {
-                Dot name = new Dot(new Actor(9, 9, 9), write.dot().sequence());
-                Tally.Share again = new Tally.Share(name, 1, state.value(), 1, write.expirySeconds());
-                return new CounterState(state.added().with(again), state.added());
-            }
-        });
-
-        final CounterRules rules;
-
-        Mistake(CounterRules rules) {
-            this.rules = rules;
-        }
+        A_SHARE_THAT_COUNTS_IS_REUSED,
+        A_SHARE_IS_REUSED_FOR_A_SHORTER_LIFE,
+        THE_DELETED_COPY_KEEPS_ITS_EXPIRY,
+        LASTING_INCREMENTS_ARE_ADDED_AGAIN
     }
 
     /** A record, and the model: for each increment that it knows, the second from which that does not count. */
     private record Known(StoredRecord record, Map<Long, Integer> ends) {}
 
     private static final class Replicas {
-        private final CounterRules rules;
+        private final CounterRules rules = new CounterRules();
         private final Known[] known = new Known[3];
         private final int[] boots = new int[3];
         private long sequence;
         // The bits of the increments that were made without an expiry.
         private long lasting;
         int now = 1000;
-
-        Replicas(CounterRules rules) {
-            this.rules = rules;
-        }
 
         /** @param amount 0 only deletes */
         void write(int at, boolean deletes, long amount, int expiry, boolean ensures) {
@@ -128,22 +98,21 @@ class CounterExpiryLawTest {
 
     @Test
     void everyIncrementCountsOnceUntilItIsDeletedOrExpires() {
-        Seeds.forEachSeed(
-                2000,
-                seed -> assertThat(firstWrongStep(new CounterRules(), seed)).isNegative());
+        Seeds.forEachSeed(2000, seed -> assertThat(firstWrongStep(seed)).isNegative());
     }
 
     @ParameterizedTest
     @EnumSource
+    @WithMistakes
     void theLawCatches(Mistake mistake) {
-        assertThat(IntStream.range(0, 2000).anyMatch(seed -> firstWrongStep(mistake.rules, seed) >= 0))
+        assertThat(Planted.with(mistake, () -> IntStream.range(0, 2000).anyMatch(seed -> firstWrongStep(seed) >= 0)))
                 .isTrue();
     }
 
     /** -1 if all steps are right. */
-    private static int firstWrongStep(CounterRules rules, long seed) {
+    private static int firstWrongStep(long seed) {
         Random random = new Random(seed);
-        Replicas replicas = new Replicas(rules);
+        Replicas replicas = new Replicas();
         List<Known> earlier = new ArrayList<>();
         for (int step = 0; step < 60; step++) {
             int at = random.nextInt(3);
@@ -178,7 +147,7 @@ class CounterExpiryLawTest {
 
     /** Once a minute a node sets the counter to 1, while another one increments it. */
     private static int sharesAfterResets(IntUnaryOperator ttl) {
-        Replicas replicas = new Replicas(new CounterRules());
+        Replicas replicas = new Replicas();
         for (int minute = 0; minute < 2 * CounterRules.MAX_SHARES; minute++) {
             replicas.now += 60;
             int expiry = replicas.now + ttl.applyAsInt(minute);
@@ -193,7 +162,7 @@ class CounterExpiryLawTest {
 
     @Test
     void aShareThatReturnsAfterTheClockWasSetBackIsNotContinued() {
-        Replicas replicas = new Replicas(new CounterRules());
+        Replicas replicas = new Replicas();
         replicas.write(0, false, 1, 1100, false);
         Known older = replicas.known[0];
         replicas.write(0, false, 2, 1100, false);
@@ -212,7 +181,7 @@ class CounterExpiryLawTest {
 
     @Test
     void aDeleteLeavesNothingScheduled() {
-        Replicas replicas = new Replicas(new CounterRules());
+        Replicas replicas = new Replicas();
         replicas.write(0, false, 1, NEVER, false);
         replicas.write(0, false, 2, 1100, true);
         Known scheduled = replicas.known[0];

@@ -3,6 +3,8 @@ package dev.quorate.core.version;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.version.VersioningWorld.Answer;
 import dev.quorate.core.version.VersioningWorld.Faults;
 import dev.quorate.core.version.VersioningWorld.Scheme;
@@ -43,8 +45,10 @@ class VersioningModelTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLAIN_INTERVALS", "COUNTER_PER_KEY", "COUNTER_PER_NODE", "EPOCH"})
+    @WithMistakes
     void weakerSchemesLoseWritesEvenWithoutFaults(Scheme scheme) {
-        assertThat(lostIn(1_000, scheme, Answer.SEEN_AND_OWN_DOT, Faults.NONE)).isPositive();
+        assertThat(Planted.with(scheme, () -> lostIn(1_000, scheme, Answer.SEEN_AND_OWN_DOT, Faults.NONE)))
+                .isPositive();
     }
 
     @Test

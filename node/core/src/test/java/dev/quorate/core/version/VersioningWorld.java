@@ -3,7 +3,6 @@ package dev.quorate.core.version;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.version.VersionRules.DotConflicts;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ final class VersioningWorld {
     private static final ContextToken TOKENS = new ContextToken(Bytes.utf8("sixteen bytes ok"));
     private static final int STATES_REMEMBERED = 4;
 
-    /** How a node identifies its writes, and which earlier ones a write claims to have seen. */
+    /** How a node identifies its writes, and which earlier ones a write claims to have seen. For the latter, a test plants the edit with the name of the scheme. */
     enum Scheme {
         /** The scheme of this store. */
         OWN_MARKER,
@@ -140,26 +139,7 @@ final class VersioningWorld {
         this.answer = answer;
         this.faults = faults;
         this.checksEachState = scheme == Scheme.OWN_MARKER && answer != Answer.WHOLE_CONTEXT;
-        DotConflicts count = (kept, dropped) -> dotConflicts++;
-        this.rules = switch (scheme) {
-            case OWN_MARKER, BOOT_REUSED -> new VersionRules(count);
-            case PLAIN_INTERVALS ->
-                new VersionRules(count) {
-                    @Override
-                    protected long ownFrom(@Nullable StoredRecord local, Dot dot) {
-                        return local == null
-                                ? dot.sequence()
-                                : startOfNewest(local.object().context(), dot);
-                    }
-                };
-            case COUNTER_PER_KEY, COUNTER_PER_NODE, EPOCH ->
-                new VersionRules(count) {
-                    @Override
-                    protected long ownFrom(@Nullable StoredRecord local, Dot dot) {
-                        return 1;
-                    }
-                };
-        };
+        this.rules = new VersionRules((kept, dropped) -> dotConflicts++);
         nodes.addAll(owners);
         nodes.addAll(fallbacks);
         for (int i = 0; i < clients.length; i++) {
@@ -286,17 +266,6 @@ final class VersioningWorld {
                 yield new Dot(newest, Math.max(0, held.highest(newest)) + 1);
             }
         };
-    }
-
-    private static long startOfNewest(CausalContext context, Dot dot) {
-        long from = context.highest(dot.actor());
-        if (from < 0) {
-            return dot.sequence();
-        }
-        while (from > 1 && context.covers(new Dot(dot.actor(), from - 1))) {
-            from--;
-        }
-        return from;
     }
 
     private void read(Node node, int client) {

@@ -9,13 +9,11 @@ import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.LoopCount;
@@ -349,7 +347,7 @@ public final class NodeProcess implements AutoCloseable {
                 settings.scanRates());
         List<NodeEnvironment> loops =
                 adapters.stream().map(LoopAdapters::environment).toList();
-        return new NodeCore(config, loops, SafetyRules.production(adapters.get(0).metrics, loop), new RegisterRules());
+        return new NodeCore(config, loops);
     }
 
     private void connectAndServe(ClusterSettings cluster) throws IOException, IdentityException, InterruptedException {

@@ -1,6 +1,5 @@
 package dev.quorate.server.system;
 
-import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -85,7 +84,7 @@ public final class NettyEventLoop implements EventLoop {
         ThreadFactory threads = LoopThread::new;
         this.group = new MultiThreadIoEventLoopGroup(1, threads, handlers);
         this.loop = (SingleThreadEventLoop) group.next();
-        this.loops = new Loops(Loops.FIRST, List.of(this), new LoopRules());
+        this.loops = new Loops(Loops.FIRST, List.of(this));
     }
 
     /** For a node that learns its id when it joins. Call before {@link #addSiblings}. */
@@ -118,7 +117,7 @@ public final class NettyEventLoop implements EventLoop {
         }
         for (NettyEventLoop each : all) {
             each.siblings = List.copyOf(all);
-            each.loops = new Loops(each.index, List.copyOf(all), new LoopRules());
+            each.loops = new Loops(each.index, List.copyOf(all));
             all.forEach(to -> each.outgoing.add(new ArrayList<>()));
         }
     }

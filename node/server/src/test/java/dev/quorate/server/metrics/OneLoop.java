@@ -1,6 +1,5 @@
 package dev.quorate.server.metrics;
 
-import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.runtime.EventLoop;
 import java.util.List;
@@ -10,6 +9,6 @@ final class OneLoop {
     private OneLoop() {}
 
     static NodeMetrics of(LoopMetrics metrics, EventLoop loop) {
-        return new NodeMetrics(metrics, new Loops(Loops.FIRST, List.of(loop), new LoopRules()));
+        return new NodeMetrics(metrics, new Loops(Loops.FIRST, List.of(loop)));
     }
 }

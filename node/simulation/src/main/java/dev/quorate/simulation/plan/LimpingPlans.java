@@ -3,7 +3,6 @@ package dev.quorate.simulation.plan;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.simulation.workload.ClientRules;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.workload.RoutedWorkload;
 import dev.quorate.simulation.workload.RoutedWorkload.Scene;
@@ -57,14 +56,10 @@ public final class LimpingPlans {
 
     /** With even seeds, processes have several event loops. */
     public static Plan plan(long seed) {
-        return plan(seed, new ClientRules());
+        return plan(seed, seed % 2 == 0 ? SimLoops.MAX : 1);
     }
 
-    public static Plan plan(long seed, ClientRules rules) {
-        return plan(seed, seed % 2 == 0 ? SimLoops.MAX : 1, rules);
-    }
-
-    public static Plan plan(long seed, int mostLoops, ClientRules rules) {
+    public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "limping", 0);
         Scene scene = SCENES.get(Math.floorMod(seed, SCENES.size()));
         ClusterSpec healthy = ClusterSpec.of(setup(seed, scene, random))
@@ -81,7 +76,7 @@ public final class LimpingPlans {
         return new Plan(
                 List.of(cluster),
                 LinkSpec.NONE,
-                List.of(new RoutedWorkload(scene, settling, rules, Moment.scatter(random, STEPS, CHAOS_NANOS))));
+                List.of(new RoutedWorkload(scene, settling, Moment.scatter(random, STEPS, CHAOS_NANOS))));
     }
 
     private static Setup setup(long seed, Scene scene, SimRandom random) {

@@ -146,7 +146,7 @@ final class RoutedCall {
         for (Attempt waiting : attempts.stream().filter(attempt -> attempt.open).toList()) {
             client.watchOf(waiting.node).awaitedSince(waiting.sentNanos);
             boolean overdue = kind == CallKind.OVERWRITING && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
-            if (!hedged && !concluded && leftNanos() > 0 && (overdue || client.rules.hedges(kind))) {
+            if (!hedged && !concluded && leftNanos() > 0 && (overdue || mayHedge())) {
                 hedgeIfWorthIt(waiting.node);
             } else if (isStuckHedge(waiting) && isWorthLeaving(waiting.node)) {
                 client.counts.met("routed_hedges_given_up");
@@ -163,7 +163,7 @@ final class RoutedCall {
         return hedged
                 && !concluded
                 && leftNanos() > 0
-                && client.rules.hedges(kind)
+                && mayHedge()
                 && waiting == attempts.get(attempts.size() - 1)
                 && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
     }
@@ -205,8 +205,14 @@ final class RoutedCall {
         return (int) attempts.stream().filter(attempt -> attempt.node == node).count();
     }
 
+    /** Whether the call may go to a second owner while its first attempt is open. Any other write could be applied twice (limping.md K6). */
+    private boolean mayHedge() {
+        return kind == CallKind.READ || kind == CallKind.CONDITIONAL;
+    }
+
     private void send(int node) {
-        int number = client.rules.attemptNumber(attemptsInDoubt());
+        // A number above 1 tells the coordinator that the write may have been applied already.
+        int number = 1 + attemptsInDoubt();
         Duration timeout = Duration.ofNanos(leftNanos());
         Attempt attempt = new Attempt(node, client.world.now(), bootOf(node));
         attempts.add(attempt);
@@ -252,10 +258,12 @@ final class RoutedCall {
             refusal = failure;
         }
         concluded |= FINAL.contains(failure.kind());
+        // No refusal ends the call while an attempt is open, which may be applied, or may have caused the refusal
+        // (limping.md K6).
         int open = (int) attempts.stream().filter(each -> each.open).count();
         boolean mayMove = leftNanos() > 0 && (unknown == null || kind != CallKind.BOUND_TO_BOOT);
         if (concluded) {
-            if (open == 0 || attempt.refused && client.rules.believesRefusal(open)) {
+            if (open == 0) {
                 end();
             }
         } else if (MOVING.contains(failure.kind()) && mayMove && triesAt(best()) == 0) {
@@ -263,8 +271,6 @@ final class RoutedCall {
             send(best());
         } else if (open == 0) {
             client.channel.after(BACKOFF_NANOS, this::proceed);
-        } else if (attempt.refused && client.rules.believesRefusal(open)) {
-            end();
         }
     }
 

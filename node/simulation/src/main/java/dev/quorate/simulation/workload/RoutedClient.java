@@ -18,7 +18,6 @@ final class RoutedClient {
     final SimWorld world;
     final SimCluster cluster;
     final ClientChannel channel;
-    final ClientRules rules;
     final ApiCalls counts;
 
     private final List<NodeWatch> nodes = new ArrayList<>();
@@ -26,11 +25,10 @@ final class RoutedClient {
     private final List<RoutedCall> ended = new ArrayList<>();
     private boolean ticking;
 
-    RoutedClient(Stage stage, ClientRules rules) {
+    RoutedClient(Stage stage) {
         this.world = stage.world();
         this.cluster = stage.fleet().first();
         this.channel = new ClientChannel(stage.fleet(), NUMBER);
-        this.rules = rules;
         this.counts = stage.calls();
         for (int node = 1; node <= cluster.machineCount(); node++) {
             nodes.add(new NodeWatch(world, cluster, channel, node));

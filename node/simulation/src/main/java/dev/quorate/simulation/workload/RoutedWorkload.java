@@ -19,8 +19,7 @@ import java.util.List;
  *
  * @param settling passes before the steps and the faults begin. It decides how far the shares have grown
  */
-public record RoutedWorkload(Scene scene, Duration settling, ClientRules rules, List<Moment> steps)
-        implements Workload<Moment> {
+public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps) implements Workload<Moment> {
     private static final String PREFIX = "routed-";
     private static final int LEASES = 6;
 
@@ -36,7 +35,7 @@ public record RoutedWorkload(Scene scene, Duration settling, ClientRules rules, 
 
     @Override
     public RoutedWorkload withSteps(List<Moment> fewer) {
-        return new RoutedWorkload(scene, settling, rules, fewer);
+        return new RoutedWorkload(scene, settling, fewer);
     }
 
     @Override
@@ -73,7 +72,7 @@ public record RoutedWorkload(Scene scene, Duration settling, ClientRules rules, 
         Sessions(RoutedWorkload workload, Stage stage) {
             this.scene = workload.scene;
             this.stage = stage;
-            this.client = new RoutedClient(stage, workload.rules);
+            this.client = new RoutedClient(stage);
             this.random = stage.world().random("routed calls", 0);
             this.faults = client.cluster.settings().spec().faults();
             this.originNanos = stage.world().now();

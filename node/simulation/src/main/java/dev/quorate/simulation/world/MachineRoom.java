@@ -2,8 +2,8 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
@@ -168,9 +168,8 @@ public final class MachineRoom {
                 new SimProcess(machine.number(), subject.identity(machine.number()), boot, loop, storage, observer);
         machine.started(process);
         storage.onErased(keys -> observer.erased(process, keys));
-        SafetyRules rules = subject.rules(metrics);
         if (loops.size() > 1) {
-            storage.flushByLoop(rules.loops());
+            storage.flushByLoop();
         }
         List<NodeEnvironment> ports = new ArrayList<>();
         for (SimEventLoop each : loops) {
@@ -190,11 +189,9 @@ public final class MachineRoom {
         NodeCore core = new NodeCore(
                 settings.of(process.identity(), machine.disk().admitted()),
                 ports,
-                rules,
-                subject.registerRules(),
                 settings.goesByOwnClocks() || machine.supportedLevel() < Feature.LATEST_LEVEL
                         ? new OwnClocks()
-                        : rules.clocks());
+                        : Electorate.ALL_MEMBERS);
         process.run(core, machine.supportedLevel());
         observer.started(process);
         core.whole().ring().onChange((before, now) -> {

@@ -1,16 +1,16 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.ClockRules;
 import java.util.List;
 
 /**
  * Each node goes by the clock of its machine, as those of release 1.0.0 do. The other protocols must bear clocks that differ, which a cluster that
  * agrees on the time would seldom ask of them.
  */
-public class OwnClocks extends ClockRules {
+public final class OwnClocks implements Electorate {
     @Override
-    public List<NodeId> electorate(NodeId self, List<NodeId> members) {
+    public List<NodeId> of(NodeId self, List<NodeId> members) {
         return List.of(self);
     }
 }

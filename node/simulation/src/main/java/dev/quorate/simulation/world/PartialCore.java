@@ -8,7 +8,6 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
@@ -63,13 +62,7 @@ public final class PartialCore implements Receiver {
             @Override
             public void heardOfRing(NodeId member, long version) {}
         };
-        Membership membership = new Membership(
-                node,
-                MembershipConfig.DEFAULTS,
-                ports.boots(),
-                SafetyRules.production(ports.metrics(), Runnable::run)::declaresDown,
-                idle,
-                ports.members());
+        Membership membership = new Membership(node, MembershipConfig.DEFAULTS, ports.boots(), idle, ports.members());
         peers().consult(membership);
         run((from, request, answer) -> {
             if (request instanceof PeerRequest.OfMembership ofMembership) {

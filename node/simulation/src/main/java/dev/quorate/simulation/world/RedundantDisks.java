@@ -15,14 +15,12 @@ import java.util.function.Predicate;
 final class RedundantDisks {
     private final NodeSettings settings;
     private final MachineRoom room;
-    private final Subject subject;
     private final SimMetrics metrics;
     private boolean lostOne;
 
-    RedundantDisks(NodeSettings settings, MachineRoom room, Subject subject, SimMetrics metrics) {
+    RedundantDisks(NodeSettings settings, MachineRoom room, SimMetrics metrics) {
         this.settings = settings;
         this.room = room;
-        this.subject = subject;
         this.metrics = metrics;
     }
 
@@ -62,8 +60,7 @@ final class RedundantDisks {
             return Optional.empty();
         }
         return empty().map(empty -> {
-            if (allRun(process ->
-                    subject.registerRules().isOldCopy(version, process.ring().floor()))) {
+            if (allRun(process -> version < process.ring().floor())) {
                 metrics.met("old_copies_turned_away");
                 return empty;
             }

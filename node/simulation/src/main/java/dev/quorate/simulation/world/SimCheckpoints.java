@@ -1,6 +1,5 @@
 package dev.quorate.simulation.world;
 
-import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ final class SimCheckpoints {
 
     private final SimDisk disk;
     private final SimRandom random;
-    private final LoopRules rules;
     private final SimDisk flushed;
     private final List<Logged> log = new ArrayList<>();
     // By loop, the length of the log up to which its batches were flushed.
@@ -26,10 +24,9 @@ final class SimCheckpoints {
     // Beyond the checkpoint while the next one is under way.
     private int cut;
 
-    SimCheckpoints(SimDisk disk, int loops, SimRandom random, LoopRules rules) {
+    SimCheckpoints(SimDisk disk, int loops, SimRandom random) {
         this.disk = disk;
         this.random = random;
-        this.rules = rules;
         this.flushed = disk.copy();
         this.flushedUpTo = new long[loops];
     }
@@ -44,9 +41,9 @@ final class SimCheckpoints {
             return;
         }
         for (int each = 0; each < flushedUpTo.length; each++) {
-            long upTo = each == loop ? cut : rules.flushesUpTo(cut, checkpoint, log.size());
-            apply(each, flushedUpTo[each], upTo);
-            flushedUpTo[each] = upTo;
+            // A start replays all after the cut, so each loop flushes exactly up to it, however late it learns of it.
+            apply(each, flushedUpTo[each], cut);
+            flushedUpTo[each] = cut;
         }
         checkpoint = cut;
     }

@@ -7,9 +7,9 @@ import dev.quorate.core.Shard;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ShardRange;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +65,9 @@ public final class SimProcess implements SimNetwork.Endpoint {
 
     @Override
     public int peerLoop(PeerRequest request, int peerLoops) {
-        LocalReplica replica = shard().replica();
-        return replica.rules().loops().peerLoop(request, replica.range(), peerLoops);
+        // As in a server, pings take the way of the other requests, and so find a loop that hangs (rules.md C9).
+        ShardRange sender = shard().replica().range();
+        return sender.loop() * peerLoops / sender.loops();
     }
 
     @Override

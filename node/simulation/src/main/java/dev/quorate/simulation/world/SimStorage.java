@@ -1,7 +1,6 @@
 package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
@@ -282,9 +281,9 @@ public final class SimStorage implements Storage {
     }
 
     /** Call before the first commit of a process with several loops. */
-    void flushByLoop(LoopRules rules) {
+    void flushByLoop() {
         disk.usedBySeveralLoops();
-        checkpoints = new SimCheckpoints(disk, loop.siblings().size(), random, rules);
+        checkpoints = new SimCheckpoints(disk, loop.siblings().size(), random);
     }
 
     @Override

@@ -1,23 +1,9 @@
 package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.topology.RegisterRules;
 
-/**
- * The tested system: production's rules on correct machines. Tests of the checker override one method with one mistake.
- */
+/** What the machines give their processes: boot numbers and identities. Tests of the checker override a method to plant a fault of the machine. */
 public class Subject {
-    /** The rules of every node. */
-    public SafetyRules rules(Metrics metrics) {
-        return SafetyRules.production(metrics, Runnable::run);
-    }
-
-    /** The rules by which nodes agree on the ring. */
-    public RegisterRules registerRules() {
-        return new RegisterRules();
-    }
 
     /**
      * The conditions at the start of a process.

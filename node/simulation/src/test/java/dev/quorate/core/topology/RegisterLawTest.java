@@ -3,9 +3,12 @@ package dev.quorate.core.topology;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.simulation.world.SimMessage;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,7 @@ class RegisterLawTest {
     @Test
     void committedStatesAreOneChain() {
         forEachSeed(300, seed -> {
-            RegisterWorld world = new RegisterWorld(seed, new RegisterRules());
+            RegisterWorld world = new RegisterWorld(seed);
             world.run(STEPS);
             world.settle();
             assertThat(world.violation()).isNull();
@@ -26,29 +29,22 @@ class RegisterLawTest {
 
     @Test
     void losingOneDiskAtATimeLosesNoState() {
-        forEachSeed(
-                200, seed -> assertThat(losesDisks(seed, new RegisterRules())).isNull());
+        forEachSeed(200, seed -> assertThat(losesDisks(seed)).isNull());
     }
 
     @Test
     @Tag("full")
+    @WithMistakes
     void aVoterThatDoesNotAbstainAfterLosingItsDiskForks() {
-        RegisterRules mistake = new RegisterRules() {
-            @Override
-            public boolean forgetfulVotersAbstain() {
-                return false;
-            }
-        };
-        for (long seed = 1; seed <= 200; seed++) {
-            if (losesDisks(seed, mistake) != null) {
-                return;
-            }
-        }
-        throw new AssertionError("no seed finds the mistake");
+        assertThat(Planted.with(
+                        "FORGETFUL_VOTERS_DO_NOT_ABSTAIN",
+                        () -> LongStream.rangeClosed(1, 200).anyMatch(seed -> losesDisks(seed) != null)))
+                .as("a seed finds the mistake")
+                .isTrue();
     }
 
-    private static @Nullable String losesDisks(long seed, RegisterRules rules) {
-        RegisterWorld world = new RegisterWorld(seed, rules, true);
+    private static @Nullable String losesDisks(long seed) {
+        RegisterWorld world = new RegisterWorld(seed, true);
         world.found();
         world.run(STEPS);
         world.settle();
@@ -60,19 +56,15 @@ class RegisterLawTest {
      * the same ballot. Seeds do not find this, since it has to be the first ballot of this node.
      */
     @Test
+    @WithMistakes
     void aPromiseForAnEqualBallotForks() {
-        RegisterRules mistake = new RegisterRules() {
-            @Override
-            public boolean mayPromise(int orderToPromised) {
-                return orderToPromised >= 0;
-            }
-        };
-        assertThat(triesTwiceWithOneBallot(mistake)).contains("VOTERS_FORGOT");
-        assertThat(triesTwiceWithOneBallot(new RegisterRules())).isNull();
+        assertThat(Planted.with("AN_EQUAL_BALLOT_IS_PROMISED", RegisterLawTest::triesTwiceWithOneBallot))
+                .contains("VOTERS_FORGOT");
+        assertThat(triesTwiceWithOneBallot()).isNull();
     }
 
-    private static @Nullable String triesTwiceWithOneBallot(RegisterRules rules) {
-        RegisterWorld world = new RegisterWorld(1, rules);
+    private static @Nullable String triesTwiceWithOneBallot() {
+        RegisterWorld world = new RegisterWorld(1);
         world.node(6).submitOne();
         world.deliverAllBut(message -> message.request() instanceof PeerRequest.AcceptRing);
         world.node(6).restart();
@@ -85,65 +77,48 @@ class RegisterLawTest {
 
     @Test
     @Tag("full")
+    @WithMistakes
     void aVoterThatForgetsForks() {
-        breaksWithin(500, new RegisterRules() {
-            @Override
-            public boolean answersOnlyDurable() {
-                return false;
-            }
-        });
+        breaksWithin(500, "VOTERS_ANSWER_BEFORE_THE_SYNC");
     }
 
     @Test
     @Tag("full")
+    @WithMistakes
     void changingVotersInOneStepForks() {
-        breaksWithin(500, new RegisterRules() {
-            @Override
-            public boolean changesVotersJointly() {
-                return false;
-            }
-        });
+        breaksWithin(500, "VOTERS_CHANGE_IN_ONE_STEP");
     }
 
     @Test
     @Tag("full")
+    @WithMistakes
     void acceptingByTheNewVotersAloneForks() {
-        breaksWithin(500, new RegisterRules() {
-            @Override
-            public boolean acceptsByQuorumsOfPrepare() {
-                return false;
-            }
-        });
+        breaksWithin(500, "THE_NEW_VOTERS_ACCEPT_ALONE");
     }
 
     @Test
     @Tag("full")
+    @WithMistakes
     void adoptingWhatAPrepareFindsAdoptsUncommittedStates() {
-        breaksWithin(500, new RegisterRules() {
-            @Override
-            public boolean adoptsBeforeAccept() {
-                return true;
-            }
-        });
+        breaksWithin(500, "A_FOUND_RING_IS_ADOPTED");
     }
 
     @Test
     @Tag("full")
+    @WithMistakes
     void changingWhatAPrepareFindsForks() {
-        breaksWithin(3_000, new RegisterRules() {
-            @Override
-            public boolean writesBackWhatItFinds() {
-                return false;
-            }
-        });
+        breaksWithin(3_000, "A_FOUND_RING_IS_NOT_WRITTEN_BACK");
     }
 
-    private static void breaksWithin(int seeds, RegisterRules mistake) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            RegisterWorld world = new RegisterWorld(seed, mistake);
-            world.run(STEPS);
-            world.settle();
-            if (world.violation() != null) {
+    private static void breaksWithin(int seeds, String mistake) {
+        for (long seed : LongStream.rangeClosed(1, seeds).toArray()) {
+            String violation = Planted.with(mistake, () -> {
+                RegisterWorld world = new RegisterWorld(seed);
+                world.run(STEPS);
+                world.settle();
+                return world.violation();
+            });
+            if (violation != null) {
                 return;
             }
         }

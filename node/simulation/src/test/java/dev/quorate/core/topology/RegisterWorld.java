@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.NodeEnvironment;
+import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -51,9 +52,9 @@ final class RegisterWorld extends Testbed<RegisterWorld.Node> {
             waiting = 0;
             PartialCore core = new PartialCore(id, genesis, ports);
             core.ring().onChange((before, now) -> adopted(id.number(), now));
-            acceptor = new Acceptor(rules, core.ring(), storage, ports.loop(), ports.metrics());
-            keeper = new RingKeeper(core.context(), rules);
-            proposer = new Proposer(core.context(), rules, keeper, acceptor);
+            acceptor = new Acceptor(core.ring(), storage, ports.loop(), ports.metrics());
+            keeper = new RingKeeper(core.context());
+            proposer = new Proposer(core.context(), keeper, acceptor);
             keeper.load();
             acceptor.load(wipes);
             if (acceptor.isForgetful()) {
@@ -103,7 +104,6 @@ final class RegisterWorld extends Testbed<RegisterWorld.Node> {
 
     private final boolean wipes;
     private final SplittableRandom random;
-    private final RegisterRules rules;
     private final RingState genesis;
     private final Map<Long, RingState> agreed = new TreeMap<>();
     private final Map<String, String> parents = new TreeMap<>();
@@ -113,16 +113,15 @@ final class RegisterWorld extends Testbed<RegisterWorld.Node> {
     private int commits;
     private @Nullable String violation;
 
-    RegisterWorld(long seed, RegisterRules rules) {
-        this(seed, rules, false);
+    RegisterWorld(long seed) {
+        this(seed, false);
     }
 
     /** @param wipes whether nodes lose their disks, one at a time */
-    RegisterWorld(long seed, RegisterRules rules, boolean wipes) {
+    RegisterWorld(long seed, boolean wipes) {
         super(seed);
         this.wipes = wipes;
         this.random = new SplittableRandom(seed);
-        this.rules = rules;
         this.loss = new double[] {0.02, 0.15, 0.3}[random.nextInt(3)];
         List<NodeEntry> founders = new ArrayList<>();
         for (int number = 1; number <= NODES; number++) {
@@ -264,10 +263,10 @@ final class RegisterWorld extends Testbed<RegisterWorld.Node> {
         } else if (random.nextBoolean()) {
             List<NodeId> voters = anyVoters();
             if (!voters.equals(ring.voters())) {
-                if (rules.changesVotersJointly()) {
-                    edit.voters(ring.voters(), voters);
-                } else {
+                if (Planted.is("VOTERS_CHANGE_IN_ONE_STEP")) {
                     edit.voters(voters, List.of());
+                } else {
+                    edit.voters(ring.voters(), voters);
                 }
             }
         }

@@ -33,7 +33,7 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
         @Override
         protected Receiver run(NodeEnvironment ports) {
             PartialCore core = new PartialCore(id, given, ports);
-            topology = new Topology(core.context(), PlanWorld.BUCKETS, new RegisterRules());
+            topology = new Topology(core.context(), PlanWorld.BUCKETS);
             core.run(topology::onPeerRequest);
             topology.load().thenRun(topology::start);
             return core;

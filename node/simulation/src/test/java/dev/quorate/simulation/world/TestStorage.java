@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,8 @@ public final class TestStorage implements Storage {
     public int load;
 
     public boolean flushing;
+
+    private final Map<Map.Entry<Table, Bytes>, Bytes> presets = new HashMap<>();
 
     private final SimWorld world;
     private final int lane;
@@ -86,6 +89,11 @@ public final class TestStorage implements Storage {
     public void crash(double keptShare) {
         storage.crash(keptShare);
         heldReads.clear();
+    }
+
+    /** A get finds this value wherever the disk lacks the key, also after the disk was cleared. */
+    public void preset(Table table, Bytes key, Bytes value) {
+        presets.put(Map.entry(table, key), value);
     }
 
     public void holdReads() {
@@ -228,7 +236,10 @@ public final class TestStorage implements Storage {
         if (readsBroken) {
             throw new IllegalStateException("broken");
         }
-        CompletionStage<@Nullable Bytes> found = storage.get(table, key);
+        Bytes preset = presets.get(Map.entry(table, key));
+        CompletionStage<@Nullable Bytes> stored = storage.get(table, key);
+        CompletionStage<@Nullable Bytes> found =
+                preset == null ? stored : stored.thenApply(value -> value == null ? preset : value);
         if (!readsHeld) {
             return found;
         }

@@ -193,7 +193,8 @@ public final class ChangeCoordinator {
                                 "the feed was turned off, its bucket lost keys or was dropped, or the cluster's time went back, after the cursor was made"));
             }
             int nowSeconds = local.nowSeconds();
-            if (cursor != null && local.rules().changes().isTooOld(cursor.horizonSeconds(), feed, nowSeconds)) {
+            // An older cursor may need ended records or copies that are gone (changes.md X9).
+            if (cursor != null && cursor.horizonSeconds() < feed.oldestHorizonAt(nowSeconds)) {
                 throw new RefusedException(cursorExpired("its last complete page was "
                         + (nowSeconds - cursor.horizonSeconds()) + " s ago, and the feed reaches back "
                         + (nowSeconds - feed.oldestHorizonAt(nowSeconds)) + " s"));

@@ -58,7 +58,9 @@ final class ChangeEvent {
         this.node = local.node();
         this.key = key;
         this.hash = local.keyspace().hash(key);
-        this.required = local.rules().changes().ownersOfEvent(round.bucket.n());
+        // An event merges a majority, and a majority holds what it shows, so no later event takes it back (changes.md
+        // X4).
+        this.required = round.bucket.n() / 2 + 1;
     }
 
     /** @param sameRing whether the member had the ring of the round */
@@ -73,7 +75,7 @@ final class ChangeEvent {
 
     private void merge(@Nullable VersionedObject object) {
         if (object != null) {
-            merged = merged == null ? object : local.rules().versions().merge(merged, object);
+            merged = merged == null ? object : local.versions().merge(merged, object);
         }
     }
 
@@ -94,7 +96,7 @@ final class ChangeEvent {
     }
 
     private boolean isUpToDate(NodeId owner) {
-        return merged != null && !local.rules().isStale(ofOwners.get(owner), merged);
+        return merged != null && !local.versions().isStale(ofOwners.get(owner), merged);
     }
 
     /** {@code done} is called exactly once, before the deadline of the round. */
@@ -154,9 +156,7 @@ final class ChangeEvent {
                     .with("cause", "a changed key has no other replica")));
         } else if (ofOwners.size() < required || local.keyspace().isDropped(key)) {
             done.accept(notMet("the other owners of a changed key are slow, recovering, or have a damaged record"));
-        } else if (object == null
-                || !local.fits(new StoredRecord(key, object, null))
-                || !local.rules().changes().repairsBeforeEvent()) {
+        } else if (object == null || !local.fits(new StoredRecord(key, object, null))) {
             done.accept(shown());
         } else {
             repair(object, done);

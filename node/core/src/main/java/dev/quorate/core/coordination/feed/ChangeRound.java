@@ -13,7 +13,6 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerReply.ChangesListed;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ChangeRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
@@ -64,7 +63,6 @@ final class ChangeRound {
 
     private final LocalReplica local;
     private final NodeContext node;
-    private final ChangeRules rules;
     private final ClientChanges request;
     private final @Nullable ChangeCursor cursor;
     private final Consumer<Result<RoundPage>> done;
@@ -96,7 +94,6 @@ final class ChangeRound {
         this.coordinator = coordinator;
         this.local = coordinator.local;
         this.node = local.node();
-        this.rules = local.rules().changes();
         this.own = own;
         this.request = request;
         this.bucket = bucket;
@@ -168,12 +165,12 @@ final class ChangeRound {
         }
     }
 
-    /** The member also restarts the feed, but that waits for the voters (X12). */
+    /** Whether a member with another log than the cursor knows has lost keys that no other member can list. It also restarts the feed, but that waits for the voters (X12). */
     private boolean hasLostOnlyReplicas(NodeId member, ChangesListed page) {
         LogPosition known = cursor == null ? null : cursor.positions().get(member);
         return known != null
-                && rules.hasLostOnlyReplicas(
-                        bucket.n(), known.logId(), page.coveredTo().logId());
+                && bucket.n() == 1
+                && known.logId() != page.coveredTo().logId();
     }
 
     /** Why the pages must not be delivered; null if they may. */
@@ -287,12 +284,13 @@ final class ChangeRound {
             positions.put(ofMember.getKey(), position);
             caughtUp &= page.atEnd() && position.equals(page.coveredTo());
             unchanged &= cursor == null
-                    || rules.isSameRing(ring, page.ring())
-                            && rules.isSameLog(
-                                    cursor.positionAt(ofMember.getKey()).logId(), position.logId());
+                    || ring == page.ring()
+                            && cursor.positionAt(ofMember.getKey()).logId() == position.logId();
         }
         List<NodeId> absent = List.copyOf(missing);
-        boolean complete = caughtUp && unchanged && rules.heardAll(absent);
+        // A write may be in one log only, so all members must have answered, under the ring by which they were chosen
+        // (changes.md X6).
+        boolean complete = caughtUp && unchanged && absent.isEmpty();
         ChangeCursor next = new ChangeCursor(
                 bucket.feed().sinceRing(),
                 ring,
@@ -316,9 +314,9 @@ final class ChangeRound {
         return !silent.contains(member) && node.reachable(member);
     }
 
-    /** The second since 2020 by which events judge expiry. */
+    /** The second since 2020 by which events judge expiry. A member with a faster clock that has logged an expiry will not log it again (changes.md X7). */
     int clockSeconds() {
-        return rules.clockOfEvent(local.nowSeconds(), latestSeconds);
+        return Math.max(local.nowSeconds(), latestSeconds);
     }
 
     /** Counts memory until the round ends. */

@@ -160,7 +160,7 @@ public final class RegisterCoordinator {
 
     /** Applies a write once, however many attempts of it arrive (consensus.md P9). */
     public void writeHere(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
-        boolean inDoubt = local.rules().consensus().isInDoubt(command.attempt());
+        boolean inDoubt = command.attempt() > 1;
         if (command.requestId().isEmpty()) {
             submit(command, hash, RegisterState.NO_WRITER, inDoubt, timeout, done);
             return;

@@ -6,7 +6,6 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.KeyedObject;
-import dev.quorate.core.replica.ConsensusRules;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.Ballots;
@@ -109,12 +108,9 @@ public final class RegisterScan {
         return unsettled;
     }
 
-    private boolean isConfirmed(long accepted, List<Ballots> held, Bucket bucket) {
-        ConsensusRules rules = local.rules().consensus();
-        return held.stream()
-                        .filter(ballots -> rules.confirms(ballots, accepted))
-                        .count()
-                >= rules.confirmationsForScan(bucket.n());
+    /** All owners must confirm it. No coordinator's record backs their votes, so a majority must remain if a minority is lost (consensus.md P6). */
+    private static boolean isConfirmed(long accepted, List<Ballots> held, Bucket bucket) {
+        return held.stream().filter(ballots -> ballots.confirm(accepted)).count() >= bucket.n();
     }
 
     private void show(KeyHash hash, Key key, @Nullable VersionedObject shown) {

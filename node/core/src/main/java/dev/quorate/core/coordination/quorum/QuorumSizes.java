@@ -2,7 +2,6 @@ package dev.quorate.core.coordination.quorum;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.replica.LocalReplica;
@@ -25,10 +24,15 @@ public record QuorumSizes(LocalReplica local, LocalDatacenter datacenter) {
         return level == null || bucket == null ? command.r() : Math.max(command.r(), level.of(bucket.n(), bucket.r()));
     }
 
+    /** R and W of a local quorum, for so many owners in the datacenter: any two such quorums overlap (rules.md D3). */
+    public static int localQuorumOf(int owners) {
+        return Consistency.LOCAL_QUORUM.of(owners, 0);
+    }
+
     /** W among all owners that get the write. */
     public int w(Key key, @Nullable Consistency level, boolean localQuorum, int asked, List<NodeId> owners) {
         if (localQuorum) {
-            return local.rules().localQuorum(datacenter.near(owners).size());
+            return localQuorumOf(datacenter.near(owners).size());
         }
         Bucket bucket =
                 local.ownership().phaseEpoch() == 0 ? null : local.keyspace().bucketOf(key);
@@ -47,12 +51,11 @@ public record QuorumSizes(LocalReplica local, LocalDatacenter datacenter) {
     /** While the replicas of the key are raised, the result is a joint quorum (rules.md H1). */
     public WriteQuorum forWrite(
             Key key, @Nullable Consistency level, boolean localQuorum, int asked, int pw, List<NodeId> owners) {
-        int w = local.rules().acknowledgementsFor(w(key, level, localQuorum, asked, owners));
+        int w = w(key, level, localQuorum, asked, owners);
         Growth.Raise raise = local.ownership().raiseOf(key);
         if (raise == null) {
             return new WriteQuorum(owners.size(), counted(localQuorum, owners), w, pw, level);
         }
-        GrowthRules rules = local.rules().growth();
         int old = raise.before().n();
         int ofOld = among(
                 owners.subList(0, old),
@@ -60,11 +63,7 @@ public record QuorumSizes(LocalReplica local, LocalDatacenter datacenter) {
                 localQuorum,
                 asked,
                 raise.before().w());
-        return new WriteQuorum(owners.size(), counted(localQuorum, owners), rules.ofAllOwners(w), pw, level)
-                .jointly(
-                        old,
-                        rules.ofOldOwners(
-                                ofOld, local.node().ring().state().growth().phase()));
+        return new WriteQuorum(owners.size(), counted(localQuorum, owners), w, pw, level).jointly(old, ofOld);
     }
 
     /** The owners that must hold what a read shows, so that a read like it finds that in every phase. */
@@ -96,12 +95,12 @@ public record QuorumSizes(LocalReplica local, LocalDatacenter datacenter) {
         if (localQuorum) {
             // A datacenter without old owners has served no local read that the write would have to meet.
             int near = datacenter.near(owners).size();
-            return near == 0 ? 0 : local.rules().localQuorum(near);
+            return near == 0 ? 0 : localQuorumOf(near);
         }
         return level == null ? Math.min(asked, owners.size()) : level.of(owners.size(), bucketDefault);
     }
 
     private int counted(boolean localQuorum, List<NodeId> owners) {
-        return localQuorum ? local.rules().positionsOfLocalQuorum(datacenter.positions(owners)) : WriteQuorum.ANYWHERE;
+        return localQuorum ? datacenter.positions(owners) : WriteQuorum.ANYWHERE;
     }
 }

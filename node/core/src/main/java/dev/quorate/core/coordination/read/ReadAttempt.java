@@ -1,9 +1,11 @@
 package dev.quorate.core.coordination.read;
 
+import dev.quorate.core.coordination.quorum.QuorumSizes;
 import dev.quorate.core.coordination.quorum.ReadQuorum;
 import dev.quorate.core.coordination.quorum.ReplicaTimes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
@@ -126,10 +128,10 @@ final class ReadAttempt {
         this.owners = command.localQuorum() ? coordinator.datacenter.near(row) : row;
         this.rowEpoch = local.ownership().rowEpoch(hash);
         this.required = Math.max(
-                command.localQuorum() ? local.rules().localQuorum(owners.size()) : coordinator.quorums.r(command),
+                command.localQuorum() ? QuorumSizes.localQuorumOf(owners.size()) : coordinator.quorums.r(command),
                 command.pr());
         this.targets = new ReadTargets(coordinator.view, key, owners, command.localQuorum());
-        this.sloppy = local.rules().usesFallbacks(command.mode());
+        this.sloppy = command.mode() == Mode.SLOPPY;
         this.quorum = new ReadQuorum(targets.reachableOwners(), required, command.pr());
         if (sloppy && targets.reachableOwners() < owners.size()) {
             for (int position = 0; position < owners.size(); position++) {
@@ -270,7 +272,7 @@ final class ReadAttempt {
                         .with(Failure.VALUE_BYTES, read.valueBytes())));
             } else {
                 times = ReplicaTimes.plus(times, local, begunNanos, replica, true);
-                boolean asOwner = local.rules().countsAsOwner(replica.equals(owners.get(position)));
+                boolean asOwner = replica.equals(owners.get(position));
                 decide(quorum.answered(position, replica, read.object(), asOwner));
             }
             return;
@@ -336,7 +338,7 @@ final class ReadAttempt {
         VersionedObject known = merged;
         VersionedObject all = known == null || theirs == null
                 ? (known == null ? theirs : known)
-                : local.rules().versions().merge(known, theirs);
+                : local.versions().merge(known, theirs);
         if (all != null) {
             repairAll(owner, theirs, all);
         }
@@ -364,7 +366,7 @@ final class ReadAttempt {
             acknowledged.add(answer.replica());
             VersionedObject object = answer.object();
             if (object != null) {
-                all = all == null ? object : local.rules().versions().merge(all, object);
+                all = all == null ? object : local.versions().merge(all, object);
             }
         }
         Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
@@ -413,11 +415,11 @@ final class ReadAttempt {
         compareOthers();
     }
 
+    /** While the replicas are raised, a blocking read leaves what it shows on the quorums of both the old and all owners (rules.md H1). */
     private boolean needsJointRepair(VersionedObject all) {
         return (local.ownership().raiseOf(key) != null
                         || rowEpoch < local.ownership().phaseEpoch())
                 && repairsBeforeAnswers()
-                && local.rules().growth().repairsJointly()
                 && local.fits(new StoredRecord(key, all, null));
     }
 
@@ -439,7 +441,7 @@ final class ReadAttempt {
             return false;
         }
         for (ReadQuorum.Answer given : quorum.answers()) {
-            upToDate += local.rules().isStale(given.object(), all) ? 0 : 1;
+            upToDate += local.versions().isStale(given.object(), all) ? 0 : 1;
         }
         return upToDate < required;
     }
@@ -457,13 +459,13 @@ final class ReadAttempt {
             timer = node.timers().after(patience, () -> finish(Result.of(answer)));
         }
         for (ReadQuorum.Answer given : quorum.answers()) {
-            repairsAwaited += local.rules().isStale(given.object(), all) ? 1 : 0;
+            repairsAwaited += local.versions().isStale(given.object(), all) ? 1 : 0;
         }
         for (ReadQuorum.Answer given : quorum.answers()) {
-            if (local.rules().isStale(given.object(), all)) {
+            if (local.versions().isStale(given.object(), all)) {
                 coordinator.stale.increment();
                 NodeId owner = owners.get(given.position());
-                coordinator.repair.repairFor(key, given.replica(), owner, given.object(), all, asOf, done -> {
+                coordinator.repair.repairFor(key, given.replica(), owner, all, asOf, done -> {
                     repairsAwaited--;
                     upToDate += done ? 1 : 0;
                     if (upToDate >= required) {
@@ -491,7 +493,7 @@ final class ReadAttempt {
     private void repairAll(NodeId lateOwner, @Nullable VersionedObject theirs, VersionedObject all) {
         repairIfStale(lateOwner, theirs, all);
         VersionedObject before = merged;
-        if (before == null || !local.rules().versions().sameDots(before, all)) {
+        if (before == null || !local.versions().sameDots(before, all)) {
             merged = all;
             for (ReadQuorum.Answer answer : quorum.answers()) {
                 repairIfStale(answer.replica(), answer.object(), all);
@@ -501,7 +503,7 @@ final class ReadAttempt {
 
     /** Only owners: a fallback delivers its records to the owner and then deletes them. */
     private void repairIfStale(NodeId replica, @Nullable VersionedObject theirs, VersionedObject all) {
-        if (owners.contains(replica) && local.rules().isStale(theirs, all)) {
+        if (owners.contains(replica) && local.versions().isStale(theirs, all)) {
             coordinator.stale.increment();
             coordinator.repair.repairIfStale(key, replica, theirs, all, asOf);
         }

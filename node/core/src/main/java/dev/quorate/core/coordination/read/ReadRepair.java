@@ -45,7 +45,7 @@ public final class ReadRepair {
 
     /** Sends {@code merged} to a replica that answered {@code theirs}, if that lacks something. */
     void repairIfStale(Key key, NodeId replica, @Nullable VersionedObject theirs, VersionedObject merged, long asOf) {
-        if (!local.rules().isStale(theirs, merged)) {
+        if (!local.versions().isStale(theirs, merged)) {
             return;
         }
         accrue();
@@ -53,7 +53,7 @@ public final class ReadRepair {
             dropped.increment();
             return;
         }
-        push(key, replica, null, theirs, merged, asOf, this::count);
+        push(key, replica, null, merged, asOf, this::count);
     }
 
     /**
@@ -63,15 +63,8 @@ public final class ReadRepair {
      *
      * @param owner for which the replica is a fallback; the replica itself if it is an owner
      */
-    void repairFor(
-            Key key,
-            NodeId replica,
-            NodeId owner,
-            @Nullable VersionedObject theirs,
-            VersionedObject merged,
-            long asOf,
-            Consumer<Boolean> done) {
-        push(key, replica, owner, theirs, merged, asOf, done);
+    void repairFor(Key key, NodeId replica, NodeId owner, VersionedObject merged, long asOf, Consumer<Boolean> done) {
+        push(key, replica, owner, merged, asOf, done);
     }
 
     /** {@code awaitedFor} is null if no client waits. */
@@ -79,7 +72,6 @@ public final class ReadRepair {
             Key key,
             NodeId replica,
             @Nullable NodeId awaitedFor,
-            @Nullable VersionedObject theirs,
             VersionedObject merged,
             long asOf,
             Consumer<Boolean> done) {
@@ -90,9 +82,8 @@ public final class ReadRepair {
             return;
         }
         pushed.increment();
-        VersionedObject repair = theirs == null ? merged : local.rules().repairOf(merged, theirs);
         PeerRequest.Cause cause = awaitedFor == null ? PeerRequest.Cause.READ_REPAIR : PeerRequest.Cause.CLIENT;
-        PeerRequest.Replicate toOwner = PeerRequest.Replicate.of(key, repair, cause, asOf);
+        PeerRequest.Replicate toOwner = PeerRequest.Replicate.of(key, merged, cause, asOf);
         PeerRequest.Replicate push =
                 awaitedFor == null || awaitedFor.equals(replica) ? toOwner : toOwner.keptFor(awaitedFor);
         if (replica.equals(node.self())) {

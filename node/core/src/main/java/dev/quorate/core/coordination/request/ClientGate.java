@@ -82,7 +82,7 @@ public final class ClientGate {
         this.keyspace = local.keyspace();
         this.config = local.config();
         this.tokens = tokens;
-        this.versions = local.rules().versions();
+        this.versions = local.versions();
         this.compression = compression;
         this.sizes = sizes;
         this.expiries = new ExpiryChecks(local, this);
@@ -211,7 +211,7 @@ public final class ClientGate {
 
     public void require(Feature feature, String what) throws RefusedException {
         RingState ring = local.node().ring().state();
-        if (!local.rules().allows(ring, feature)) {
+        if (!ring.allows(feature)) {
             throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
                     .with("feature", what)
                     .with("needed", feature.level())
@@ -318,7 +318,7 @@ public final class ClientGate {
     /** The number of owners that count for a local quorum. */
     private int nearOwners(Key key, KeyHash hash) throws RefusedException {
         RingState ring = local.node().ring().state();
-        if (!local.rules().allows(ring, Feature.LOCAL_QUORUM)) {
+        if (!ring.allows(Feature.LOCAL_QUORUM)) {
             throw new RefusedException(Failure.of(Failure.Kind.QUORUM_INVALID)
                     .with(
                             "cause",

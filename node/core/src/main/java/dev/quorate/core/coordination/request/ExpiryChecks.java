@@ -121,6 +121,6 @@ final class ExpiryChecks {
 
     private boolean isExact(Bucket bucket) {
         return bucket.type() == BucketType.LINEARIZABLE
-                && local.rules().allows(local.node().ring().state(), Feature.EXACT_EXPIRY);
+                && local.node().ring().state().allows(Feature.EXACT_EXPIRY);
     }
 }

@@ -46,9 +46,6 @@ public final class QuietOwners {
 
     /** Whether enough owners are reachable, but too few of them answer. With too few reachable ones, the operation itself refuses or falls back. */
     public boolean holdUp(Need need) {
-        if (!local.rules().limping().waitsForQuietOwners()) {
-            return false;
-        }
         int reachable = 0;
         int answering = 0;
         for (NodeId owner : need.owners) {

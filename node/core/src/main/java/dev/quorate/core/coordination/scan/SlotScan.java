@@ -175,8 +175,7 @@ final class SlotScan {
                     records.merge(
                             hash,
                             record,
-                            (a, b) -> new KeyedObject(
-                                    a.key(), local.rules().versions().merge(a.object(), b.object())));
+                            (a, b) -> new KeyedObject(a.key(), local.versions().merge(a.object(), b.object())));
                     bytes += record.object().valueBytes();
                     votes.heldAt(position, record);
                 }

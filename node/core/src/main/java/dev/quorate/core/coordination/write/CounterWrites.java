@@ -35,7 +35,7 @@ final class CounterWrites implements WriteSemantics {
 
     CounterWrites(LocalReplica local, DotMint mint) {
         this.local = local;
-        this.versions = local.rules().versions();
+        this.versions = local.versions();
         this.mint = mint;
         Metrics metrics = local.node().metrics();
         this.sharesOpened = metrics.counter("counters_shares_opened_total", "Shares opened in counters");

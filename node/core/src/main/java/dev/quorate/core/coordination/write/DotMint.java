@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.write;
 
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
@@ -12,13 +11,11 @@ import dev.quorate.core.version.Dot;
  */
 public final class DotMint {
     private final ShardRange range;
-    private final SafetyRules rules;
     private Actor self;
     private long next;
 
-    public DotMint(Actor self, ShardRange range, SafetyRules rules) {
+    public DotMint(Actor self, ShardRange range) {
         this.range = range;
-        this.rules = rules;
         this.self = self;
         use(self.boot());
     }
@@ -26,7 +23,7 @@ public final class DotMint {
     /** Continues under a boot number that is on disk. */
     public void use(long boot) {
         self = new Actor(self.cluster(), self.node(), boot);
-        next = rules.loops().sequenceFrom(rules.firstSequence(boot), range);
+        next = sequenceFrom(1);
     }
 
     public long boot() {
@@ -40,8 +37,13 @@ public final class DotMint {
 
     Dot mint() {
         Dot dot = peek();
-        next = rules.loops().sequenceFrom(next + 1, range);
+        next = sequenceFrom(next + 1);
         return dot;
+    }
+
+    /** This loop's first sequence number that is not below {@code lowest}. No two loops share one (rules.md C2). */
+    private long sequenceFrom(long lowest) {
+        return range.isAll() ? lowest : lowest + Math.floorMod(range.loop() - lowest, range.loops());
     }
 
     /**

@@ -23,7 +23,7 @@ final class LatestWrites implements WriteSemantics {
 
     LatestWrites(LocalReplica local, DotMint mint) {
         this.local = local;
-        this.versions = local.rules().versions();
+        this.versions = local.versions();
         this.mint = mint;
     }
 

@@ -5,7 +5,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Overwrite;
@@ -13,7 +12,6 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.replica.PlainWriteRules;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
@@ -47,7 +45,6 @@ final class Rewrites {
     private final WriteCoordinator coordinator;
     private final LocalReplica local;
     private final ReadCoordinator reads;
-    private final PlainWriteRules rules;
     private final Metrics.Counter read;
     private final Metrics.Counter rewritten;
     private final Metrics.Counter unconfirmed;
@@ -56,7 +53,6 @@ final class Rewrites {
         this.coordinator = coordinator;
         this.local = local;
         this.reads = reads;
-        this.rules = local.rules().plainWrites();
         Metrics metrics = local.node().metrics();
         this.read = metrics.counter("plain_writes_read_total", "Plain writes that had to read a majority");
         this.rewritten = metrics.counter("plain_writes_rewritten_total", "Plain writes made a second time");
@@ -69,16 +65,17 @@ final class Rewrites {
     void complete(FirstCopy first, Consumer<Result<WriteAnswer>> done) {
         read.increment();
         WriteCommand command = first.command();
-        int majority = rules.ownersToRead(owners(first).size());
+        // One of these owners has each earlier write that a majority acknowledged (rules.md O3).
+        int majority = owners(first).size() / 2 + 1;
         GetCommand get =
                 new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0, Consistency.QUORUM);
         reads.readForRewrite(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
-            if (result instanceof Result.Failed<GetAnswer> failed) {
-                done.accept(withoutRewrite(first, failed.failure()));
+            if (result instanceof Result.Failed<GetAnswer>) {
+                done.accept(withoutRewrite(first));
             } else if (result instanceof Result.Answered<GetAnswer> answered) {
                 VersionedObject found = answered.answer().object();
-                if (found != null && rules.needsRewrite(found, first.dot())) {
-                    rewrite(first, local.rules().versions().readContext(found), done);
+                if (found != null && needsRewrite(found, first.dot())) {
+                    rewrite(first, local.versions().readContext(found), done);
                 } else {
                     done.accept(Result.of(first.answer().with(Overwrite.AT_ONCE)));
                 }
@@ -90,7 +87,7 @@ final class Rewrites {
         if (!owners(first).contains(local.node().self())
                 || local.recovering().isUnfenced(local.ownership().slot(first.hash()))) {
             // The slot has moved meanwhile, or this node is a fallback. Its copy would not count as an owner's.
-            done.accept(withoutRewrite(first, Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)));
+            done.accept(withoutRewrite(first));
             return;
         }
         WriteCommand command = coordinator.underPresentRow(first.command(), first.hash());
@@ -98,7 +95,7 @@ final class Rewrites {
                 new WriteAttempt(coordinator, command, first.hash(), timeLeft(first), first.entry(), result -> {
                     if (result instanceof Result.Failed<WriteAnswer> failed
                             && failed.failure().kind().nothingWritten()) {
-                        done.accept(withoutRewrite(first, failed.failure()));
+                        done.accept(withoutRewrite(first));
                     } else {
                         rewritten.increment();
                         done.accept(result);
@@ -107,9 +104,18 @@ final class Rewrites {
         second.rewrite(found.union(first.answer().context()), first.asOf());
     }
 
-    private Result<WriteAnswer> withoutRewrite(FirstCopy first, Failure cause) {
+    /**
+     * Whether the write needs a second dot, given what a majority holds. It does even if its first dot was replaced: its successor may be on too few
+     * owners, or may not cover the earlier writes either (rules.md O4).
+     */
+    private static boolean needsRewrite(VersionedObject read, Dot first) {
+        return read.siblings().stream().anyMatch(sibling -> !sibling.dot().equals(first));
+    }
+
+    /** The result if the read fails or no second dot can be minted. The first one is on W nodes, so the write has succeeded (rules.md O5). */
+    private Result<WriteAnswer> withoutRewrite(FirstCopy first) {
         unconfirmed.increment();
-        return rules.withoutRewrite(first.answer(), cause);
+        return Result.of(first.answer());
     }
 
     private List<NodeId> owners(FirstCopy first) {

@@ -32,7 +32,7 @@ final class SetWrites implements WriteSemantics {
 
     SetWrites(LocalReplica local, DotMint mint) {
         this.local = local;
-        this.versions = local.rules().versions();
+        this.versions = local.versions();
         this.mint = mint;
         Metrics metrics = local.node().metrics();
         this.setsFull = metrics.counter("set_adds_refused_total", "Adds refused: the set is full");

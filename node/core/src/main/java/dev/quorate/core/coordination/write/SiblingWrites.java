@@ -34,14 +34,18 @@ final class SiblingWrites implements WriteSemantics {
         this.refusals = refusals;
     }
 
+    /** The caller has left it to the cluster what the write replaces. A context that an SDK remembered is not the caller's (rules.md O1). */
     @Override
     public boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
-        return local.rules().plainWrites().isPlain(command, policy);
+        return policy == Bucket.BlindWrites.OVERWRITE_SEEN
+                && !command.isConditional()
+                && (command.seen() == null || command.carried());
     }
 
+    /** After an earlier attempt, what other owners hold could be a successor of the write itself (rules.md O6). */
     @Override
     public boolean mayRewrite(WriteCommand command) {
-        return local.rules().plainWrites().mayRewrite(command.attempt());
+        return command.attempt() <= 1;
     }
 
     /** A late write supersedes only what its client had seen, and becomes a sibling of anything newer. */
@@ -54,14 +58,19 @@ final class SiblingWrites implements WriteSemantics {
     public @Nullable CausalContext effectiveContext(
             WriteCommand command, Bucket.BlindWrites policy, @Nullable StoredRecord held, boolean retryOfUnknown) {
         CausalContext seen = command.seen();
-        if (seen != null && !isPlain(command, policy) && local.rules().tellsWhatWasSeen(seen)) {
+        // An empty context counts too, so if two clients both found the key absent, neither overwrites the other's
+        // value.
+        if (seen != null && !isPlain(command, policy)) {
             return seen;
         }
         CausalContext heldContext =
                 held == null ? CausalContext.EMPTY : held.object().context();
         return switch (policy) {
             case OVERWRITE_SEEN, SIBLING -> {
-                CausalContext blind = local.rules().blindContext(policy, heldContext, retryOfUnknown);
+                // A retry whose first attempt this coordinator does not know supersedes nothing: another client may
+                // have read and replaced the value of that attempt meanwhile (rules.md A11).
+                boolean supersedes = policy == Bucket.BlindWrites.OVERWRITE_SEEN && !retryOfUnknown;
+                CausalContext blind = supersedes ? heldContext : CausalContext.EMPTY;
                 yield seen == null ? blind : blind.union(seen);
             }
             // With this condition a client can create a key that it has never read.
@@ -76,9 +85,9 @@ final class SiblingWrites implements WriteSemantics {
             CausalContext effective,
             CausalContext alsoSuperseded,
             int owners) {
-        Failure violation = command.isConditional() && local.rules().lifecycle().checksAtMint()
-                ? conditions.violation(command, held.object(), alsoSuperseded)
-                : null;
+        // Checked again, since another write may have come after the read (rules.md W1).
+        Failure violation =
+                command.isConditional() ? conditions.violation(command, held.object(), alsoSuperseded) : null;
         if (violation != null) {
             return violation;
         }
@@ -130,8 +139,7 @@ final class SiblingWrites implements WriteSemantics {
     public void build(
             WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
         Dot dot = mint.mint();
-        StoredRecord record = local.rules()
-                .versions()
+        StoredRecord record = local.versions()
                 .put(
                         held,
                         command.key(),

@@ -99,7 +99,7 @@ public final class Touch implements WriteFanOut.QuorumListener {
             return;
         }
         StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-        StoredRecord merged = local.rules().versions().merge(held, key, touched);
+        StoredRecord merged = local.versions().merge(held, key, touched);
         List<NodeId> owners = local.ownership().writeOwners(key, hash);
         WriteFanOut sending = new WriteFanOut(
                 coordinator,

@@ -116,11 +116,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 coordinator.quorums.forWrite(
                         key, command.level(), command.localQuorum(), command.w(), command.pw(), owners),
                 this);
-        this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
-                ? ContestTally.ofConditional(
-                                owners.size(),
-                                local.rules().lifecycle().ownersForAlone(owners.size()),
-                                fanOut.ownPosition())
+        this.tally = command.isConditional() && ring.allows(Feature.CONDITIONS)
+                ? ContestTally.ofConditional(owners.size(), ownersForAlone(owners.size()), fanOut.ownPosition())
                         .within(fanOut.quorum())
                 : null;
         this.timer = node.timers().after(timeout, this::expire);
@@ -174,13 +171,16 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 });
     }
 
+    /** The owners on which a write must have met no other value. Any two such sets overlap (rules.md W2). */
+    private static int ownersForAlone(int owners) {
+        return owners / 2 + 1;
+    }
+
     /** Null if the owners do not judge this plain write. With W below a majority, its client does not want to wait for one. */
     private @Nullable ContestTally plainTally() {
         int counting = countingOwners().size();
-        int majority = local.rules().lifecycle().ownersForAlone(counting);
-        boolean judged = command.w() >= majority
-                && semantics.mayRewrite(command)
-                && local.rules().allows(ring, Feature.CONDITIONS);
+        int majority = ownersForAlone(counting);
+        boolean judged = command.w() >= majority && semantics.mayRewrite(command) && ring.allows(Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
 
@@ -296,7 +296,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             expire();
             return;
         }
-        if (lookup instanceof Lookup.Damaged && !local.rules().damageIsAbsence()) {
+        if (lookup instanceof Lookup.Damaged) {
             coordinator.replicaSide.rescue().start(key, hash);
             finish(Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("node", node.self())));
             return;
@@ -324,7 +324,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         DotMint mint = coordinator.mint;
         // This check comes first: if another process has used this node's identity, valid contexts would look forged
         // below.
-        if (!local.rules().dotIsFree(held, CausalContext.EMPTY, mint.peek())) {
+        if (local.versions().alreadyNames(held, CausalContext.EMPTY, mint.peek())) {
             renewBoot(retryOfUnknown, bootRenewed);
             return;
         }
@@ -333,7 +333,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             finish(Result.failed(refused));
             return;
         }
-        if (!local.rules().dotIsFree(held, effective, mint.peek())) {
+        if (local.versions().alreadyNames(held, effective, mint.peek())) {
             renewBoot(retryOfUnknown, bootRenewed);
             return;
         }
@@ -353,7 +353,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         }
         StoredRecord known = read == null
                 ? held
-                : local.lifetimes().toStore(held, local.rules().versions().merge(held, key, read));
+                : local.lifetimes().toStore(held, local.versions().merge(held, key, read));
         replaced = held;
         semantics.build(command, known, effective, expirySeconds == 0 ? Sibling.NO_EXPIRY : expirySeconds, this);
         replaced = null;
@@ -427,10 +427,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         number = semantics.numberIn(record);
         numberExpiryMillis = semantics.numberExpiryMillis(command, record);
         if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
-            answerContext = local.rules().versions().readContext(object);
+            answerContext = local.versions().readContext(object);
             answerObject = object;
         } else {
-            answerContext = local.rules().answerContext(effective, dot, object, local.nowSeconds());
+            answerContext = contextOfAnswer(effective, dot, object);
             answerObject = command.returnSiblings() ? itselfAlone(object, dot, answerContext) : null;
         }
         fanOut.start(object, asOf, tally != null);
@@ -440,11 +440,22 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             }
             fanOut.heldHere();
         };
-        if (local.rules().acknowledgesOnlyDurable()) {
-            coordinator.whenDurable(durable, heldHere);
-        } else {
-            heldHere.run();
-        }
+        coordinator.whenDurable(durable, heldHere);
+    }
+
+    /**
+     * What the write superseded, and the write itself. Where siblings remain, it is never the whole stored context: the
+     * client's next write with that would remove values that were never read (rules.md A1).
+     *
+     * <p>If the write is the only remaining sibling, the stored context covers only its history, and is the better
+     * answer. Otherwise a client that writes a key repeatedly would get a longer context each time, since the node
+     * mints dots for other keys in between.
+     */
+    private CausalContext contextOfAnswer(CausalContext effective, Dot dot, VersionedObject stored) {
+        boolean alone = stored.siblingCount() == 1 && stored.dots().get(0).equals(dot);
+        return alone
+                ? local.versions().readContext(stored)
+                : local.versions().answerContext(effective, dot, local.nowSeconds());
     }
 
     @Override

@@ -51,7 +51,7 @@ record WriteCondition(LocalReplica local, ReadCoordinator reads) {
             return Result.of(CausalContext.EMPTY);
         }
         Failure failure = violation(command, object, CausalContext.EMPTY);
-        return failure == null ? Result.of(local.rules().versions().readContext(object)) : Result.failed(failure);
+        return failure == null ? Result.of(local.versions().readContext(object)) : Result.failed(failure);
     }
 
     private static Result<CausalContext> unread(WriteCommand command, Failure failure) {

@@ -94,8 +94,7 @@ public final class WriteCoordinator {
             new WriteAttempt(this, command, hash, timeout, null, done).begin(retry);
             return;
         }
-        RequestLedger.KnownWrite known =
-                local.rules().remembersRequests() ? ledger.find(command, hash, local.nowSeconds()) : null;
+        RequestLedger.KnownWrite known = ledger.find(command, hash, local.nowSeconds());
         if (known == null || known.wasReadBy(command)) {
             RequestLedger.KnownWrite entry = ledger.open(command, hash);
             new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).begin(retry);
@@ -184,11 +183,12 @@ public final class WriteCoordinator {
         return WriteAttempt.unknown(node.self(), kind, cause);
     }
 
+    /** A write whose sync failed must never be acknowledged (rules.md A4). */
     void whenDurable(CompletionStage<Storage.Durable> durable, Runnable then) {
         Watched.whenComplete(durable, node.loop(), (done, failure) -> {
             // A failed log has ended the process, or soon will. When its deadline passes, the client gets "unknown",
             // which is true.
-            if (failure == null || local.rules().failedCommitIsDurable()) {
+            if (failure == null) {
                 then.run();
             }
         });

@@ -129,7 +129,7 @@ final class WriteFanOut {
         this.hash = hash;
         this.owners = owners;
         this.rowEpoch = ownership.rowEpoch(hash);
-        this.sloppy = local.rules().usesFallbacks(mode);
+        this.sloppy = mode == Mode.SLOPPY;
         this.deadlineNanos = deadlineNanos;
         this.quorum = quorum;
         this.phaseEpoch = ownership.phaseEpoch();
@@ -229,7 +229,7 @@ final class WriteFanOut {
     }
 
     private boolean isOfFormerPhase() {
-        return phaseEpoch != ownership.phaseEpoch() && local.rules().growth().followsPhase();
+        return phaseEpoch != ownership.phaseEpoch();
     }
 
     /** A new owner may have copied the slot from here while the write waited for its record (rules.md H3). */
@@ -300,7 +300,7 @@ final class WriteFanOut {
 
     private void countOwnCopy() {
         if (ownPosition >= 0) {
-            tell(quorum.acknowledged(ownPosition, node.self(), local.rules().countsAsOwner(owns())));
+            tell(quorum.acknowledged(ownPosition, node.self(), owns()));
         }
     }
 
@@ -425,7 +425,7 @@ final class WriteFanOut {
             if (plannedFallback != null) {
                 return record;
             }
-            StoredRecord hinted = keeper.withHint(record, owner(), owns());
+            StoredRecord hinted = keeper.withHint(record, owner());
             hint = hinted.hintFor(owner()) == null ? HintState.TRIED : HintState.COMMITTING;
             if (hinted != record) {
                 keeper.kept();
@@ -511,7 +511,7 @@ final class WriteFanOut {
             if (reply instanceof PeerReply.Replicated) {
                 listener.replicaEnded(fallback, true);
                 hint = HintState.STORED;
-                tell(quorum.acknowledged(index, fallback, local.rules().countsAsOwner(false)));
+                tell(quorum.acknowledged(index, fallback, false));
             } else if (!askUnderNewRow(fallback, reply)) {
                 fallbackFailed();
             }
@@ -576,7 +576,7 @@ final class WriteFanOut {
             tell(quorum.lost(index));
             if (mayHaveItLater && hint == HintState.NONE) {
                 hint = HintState.TRIED;
-                keeper.keep(key, hash, owner(), owns());
+                keeper.keep(key, hash, owner());
             }
         }
     }

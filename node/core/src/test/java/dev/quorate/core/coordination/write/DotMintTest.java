@@ -3,12 +3,10 @@ package dev.quorate.core.coordination.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.node.BootRenewal;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Actor;
-import dev.quorate.core.version.VersionRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class DotMintTest {
     private final List<CompletableFuture<Long>> drawn = new ArrayList<>();
-    private final DotMint mint = new DotMint(new Actor(1, 1, 7), ShardRange.ALL, rules());
+    private final DotMint mint = new DotMint(new Actor(1, 1, 7), ShardRange.ALL);
     private final BootRenewal boots = new BootRenewal(
             new Boots(),
             boot -> {
@@ -50,10 +48,6 @@ class DotMintTest {
         drawn.get(1).complete(9L);
         assertThat(renewed.toCompletableFuture()).isCompleted();
         assertThat(mint.boot()).isEqualTo(9);
-    }
-
-    private static SafetyRules rules() {
-        return new SafetyRules(new VersionRules((kept, dropped) -> {}));
     }
 
     private final class Boots implements BootSource {

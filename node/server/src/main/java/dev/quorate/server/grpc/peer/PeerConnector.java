@@ -193,7 +193,7 @@ final class PeerConnector {
         return connection;
     }
 
-    /** The loop of the peer that has most keys of this one, as in {@code LoopRules.peerLoop}. */
+    /** The loop of the peer that has most keys of this one. Pings take the same way, and so find a loop that hangs (rules.md C9). */
     private int wantedLoop() {
         NettyEventLoop loop = context.loop();
         return loop.index() * peerLoops / loop.siblings().size();

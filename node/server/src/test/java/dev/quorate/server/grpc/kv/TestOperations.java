@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.SingleNode;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClientTurns;
 import dev.quorate.core.runtime.EventLoop;
@@ -27,10 +26,8 @@ final class TestOperations {
         Metrics metrics = context.metrics();
         Here loop = new Here();
         Capacity capacity = context.capacity();
-        NodeCore core = new NodeCore(
-                SingleNode.CONFIG,
-                SingleNode.ports(new SystemClock(), loop, storage, metrics, capacity),
-                SafetyRules.production(metrics, Runnable::run));
+        NodeCore core =
+                new NodeCore(SingleNode.CONFIG, SingleNode.ports(new SystemClock(), loop, storage, metrics, capacity));
         assertThat(core.start().toCompletableFuture()).isCompleted();
         ClientConnections connections = new ClientConnections(capacity, turns, loop, metrics);
         Admission admission = new Admission(capacity, connections, metrics);
