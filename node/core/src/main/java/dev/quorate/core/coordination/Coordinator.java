@@ -104,7 +104,7 @@ public final class Coordinator {
         RequestLedger ledger = new RequestLedger(local.keyspace(), local.versions(), node.clock(), node.metrics());
         this.quorums = new QuorumSizes(local, datacenter);
         this.ranking = new OwnerRanking(node, monitor);
-        this.quietOwners = new QuietOwners(local, ranking);
+        this.quietOwners = new QuietOwners(node, ranking);
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
         this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, quorums, ranking);
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, quorums, reads, ledger);

@@ -1,7 +1,6 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.storage.Storage;
@@ -24,12 +23,10 @@ public final class LinkMarks {
         void overwrittenElsewhere(KeyHash hash);
     }
 
-    private final NodeContext node;
     private final ReplicaTable records;
     private List<MarkedKeys> links = List.of();
 
-    LinkMarks(NodeContext node, ReplicaTable records) {
-        this.node = node;
+    LinkMarks(ReplicaTable records) {
         this.records = records;
     }
 

@@ -96,7 +96,7 @@ public final class LocalReplica {
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());
         this.records = new ReplicaTable(
                 node.storage(), node.loop(), codec, tree, rebuild, lifetimes::dueSeconds, node.metrics());
-        this.marks = new LinkMarks(node, records);
+        this.marks = new LinkMarks(records);
         IntSupplier fenceSize = () -> node.table().width()
                 - keyspace.smallestQuorum(node.ring().state().growth())
                 + 1;

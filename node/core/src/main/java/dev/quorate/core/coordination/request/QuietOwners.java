@@ -6,7 +6,6 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
 import java.util.List;
@@ -30,15 +29,13 @@ public final class QuietOwners {
      */
     public record Need(List<NodeId> owners, int required, Mode mode) {}
 
-    private final LocalReplica local;
     private final NodeContext node;
     private final OwnerRanking ranking;
     private final Metrics.Counter held;
     private final Metrics.Counter refused;
 
-    public QuietOwners(LocalReplica local, OwnerRanking ranking) {
-        this.local = local;
-        this.node = local.node();
+    public QuietOwners(NodeContext node, OwnerRanking ranking) {
+        this.node = node;
         this.ranking = ranking;
         this.held = node.metrics().counter("operations_held_total", "Writes that waited for quiet owners");
         this.refused = node.metrics().counter("operations_held_refused_total", "Writes refused: owners stayed quiet");
