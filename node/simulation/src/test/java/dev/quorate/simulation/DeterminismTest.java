@@ -11,12 +11,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed gives the same run in this process and in any other. */
 class DeterminismTest {
     private static final long[] SEEDS = seeds(20);
+
+    /** Both comparisons use it, since each run of the seeds takes several seconds. */
+    private static List<String> firstTraces;
 
     /** Prints the trace of each seed, in another process. */
     static final class Traces {
@@ -39,9 +43,14 @@ class DeterminismTest {
         return traces;
     }
 
+    @BeforeAll
+    static void runOnce() {
+        firstTraces = traces(SEEDS);
+    }
+
     @Test
     void aSeedRunsTheSameWayTwice() {
-        assertThat(traces(SEEDS)).isEqualTo(traces(SEEDS));
+        assertThat(traces(SEEDS)).isEqualTo(firstTraces);
     }
 
     @Test
@@ -50,6 +59,9 @@ class DeterminismTest {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
+                        // The process ends before the optimising compiler has paid off.
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Traces.class.getName(),
@@ -61,7 +73,7 @@ class DeterminismTest {
                 .toList();
         assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(other.exitValue()).isZero();
-        assertThat(there).isEqualTo(traces(SEEDS));
+        assertThat(there).isEqualTo(firstTraces);
     }
 
     @Test
