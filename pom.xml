@@ -112,6 +112,8 @@
     <all.tags>any() | none()</all.tags>
     <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
     <seeds.factor>0.1</seeds.factor>
+    <!-- For modules whose unit tests mostly wait. FreePorts has ports for at most three. -->
+    <test.forks>3</test.forks>
     <it.forks>2</it.forks>
     <!-- Further system properties, which the profile soak sets. -->
     <test.sizes></test.sizes>
@@ -536,6 +538,8 @@
     <profile>
       <id>foreground</id>
       <properties>
+        <!-- The build in the background uses the idle time, and a third JVM would only add its own start. -->
+        <test.forks>2</test.forks>
         <test.tags>${all.tags}</test.tags>
         <seeds.factor>1</seeds.factor>
         <it.tags>${all.tags}</it.tags>

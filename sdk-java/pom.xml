@@ -13,7 +13,7 @@
   <description>A client for Quorate, a replicated key-value store.</description>
   <properties>
     <!-- Most of the time of these tests is waiting. -->
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>

@@ -12,7 +12,7 @@
   <name>Quorate server</name>
   <properties>
     <!-- Most of the time of these tests is waiting. -->
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>

@@ -14,10 +14,13 @@ import java.util.stream.IntStream;
  * Otherwise, a connection to a killed peer could itself take the port on which that peer has to listen again.
  */
 public final class FreePorts {
-    /** Which of the two JVMs of the build this is: 0 or 1. Each has its own ports, since a port is free while its node is down. */
-    public static final int FORK = Integer.getInteger("fork", 0) % 2;
+    /** The most JVMs that a build runs at once. */
+    private static final int FORKS = 3;
 
-    private static final int PORTS_OF_A_FORK = 10_000;
+    /** Which JVM of the build this is. Each has its own ports, since a port is free while its node is down. */
+    private static final int FORK = Integer.getInteger("fork", 0) % FORKS;
+
+    private static final int PORTS_OF_A_FORK = 20_000 / FORKS;
     private static final int FROM = 12_000 + PORTS_OF_A_FORK * FORK;
     private static final int TO_EXCLUSIVE = FROM + PORTS_OF_A_FORK;
     private static final int TRIES = 1_000;
