@@ -20,6 +20,7 @@ final class ClusterSetup {
     private static final long PAUSE_MILLIS = 100;
 
     /** One for all clusters of this process: kvctl keeps an administrator's certificate for each folder, and measurements reuse their folders. */
+    @SuppressWarnings("TimeInStaticInitializer") // It is valid for far longer than a measurement.
     private static final Authority AUTHORITY = Authority.create(Instant.now());
 
     private final ClusterFolder folder;

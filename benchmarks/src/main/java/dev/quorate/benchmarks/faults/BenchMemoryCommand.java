@@ -99,7 +99,11 @@ public final class BenchMemoryCommand extends OwnNodesCommand {
             description = "Highest allowed p99 of the small reads. Default: ${DEFAULT-VALUE}.")
     private Duration limit;
 
-    /** The measurements of one part. @param small those of the client that reads small values */
+    /**
+     * The measurements of one part.
+     *
+     * @param small those of the client that reads small values
+     */
     private record Part(String name, Measurement small, DemandingClients.Received large) {}
 
     @Override

@@ -64,6 +64,7 @@ public final class Fuzzing {
 
     /** @param expected what callers of the decoder catch */
     @SafeVarargs
+    @SuppressWarnings("varargs") // List.of copies the array.
     public static Fuzzing of(Decoder decoder, Class<? extends Exception>... expected) {
         return new Fuzzing(decoder, List.of(expected), input -> input, BYTES_FOR_ANY_INPUT);
     }

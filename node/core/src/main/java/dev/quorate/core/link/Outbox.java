@@ -287,7 +287,7 @@ final class Outbox implements LinkMarks.MarkedKeys {
     long differing() {
         return undated
                 - queue(Stage.STUCK).stream()
-                        .mapToInt(waiting -> undatedIn(waiting.mark))
+                        .mapToLong(waiting -> undatedIn(waiting.mark))
                         .sum();
     }
 

@@ -43,7 +43,11 @@ final class ClusterView {
         return nodes.length;
     }
 
-    /** Members have joined. @param more ascending node numbers; not copied */
+    /**
+     * Members have joined.
+     *
+     * @param more ascending node numbers; not copied
+     */
     void follow(int[] more) {
         int before = nodes.length;
         nodes = more;

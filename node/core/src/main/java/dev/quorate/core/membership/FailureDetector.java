@@ -66,10 +66,7 @@ final class FailureDetector {
     private final Metrics.Counter downs;
     private final Metrics.Counter lateRounds;
 
-    /**
-     * @param exchange starts a gossip exchange with a member at once
-     * @param spread starts an extra round of gossip soon, for news that should not wait for the next regular one
-     */
+    /** @param spread starts an extra round of gossip soon, for news that should not wait for the next regular one */
     FailureDetector(
             NodeContext node,
             MembershipConfig config,

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -39,7 +40,7 @@ final class LeftNodes {
         left.forEach(node -> seenSinceNanos.putIfAbsent(node, nowNanos));
         List<NodeId> due = seenSinceNanos.entrySet().stream()
                 .filter(seen -> nowNanos - seen.getValue() >= kept.toNanos())
-                .map(SortedMap.Entry::getKey)
+                .map(Map.Entry::getKey)
                 .toList();
         if (!due.isEmpty() && context.self().equals(housekeeper.leadingVoter())) {
             proposer.submit(forget(due), RingHousekeeper.COMMIT_TIMEOUT, outcome -> {});

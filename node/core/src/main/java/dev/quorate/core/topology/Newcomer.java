@@ -10,14 +10,13 @@ import dev.quorate.core.ring.NodeStatus;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A node that wants to join, as it describes itself.
+ * A node that wants to join, as it describes itself. The constructor refuses values that the ring must not hold: labels are not empty and have at most
+ * {@link #MAX_TEXT_BYTES} bytes, and the addresses are usable.
  *
  * @param uuid of its data directory
  * @param clientAddress host and port where clients will reach it; the other addresses likewise
  * @param level the highest that its release supports
  * @param release of its software, for people; empty if it names none
- * @throws IllegalArgumentException for values that the ring must not hold: labels are not empty and have at most {@link #MAX_TEXT_BYTES} bytes, and the
- *     addresses are usable
  */
 public record Newcomer(
         String uuid,

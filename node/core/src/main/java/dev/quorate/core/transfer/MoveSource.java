@@ -495,7 +495,11 @@ final class MoveSource {
         });
     }
 
-    /** Ends the waiting of all forwarded changes. @param held whether this node may acknowledge them alone */
+    /**
+     * Ends the waiting of all forwarded changes.
+     *
+     * @param held whether this node may acknowledge them alone
+     */
     private void release(boolean held) {
         List<Forward> waiting = new ArrayList<>(forwards);
         forwards.clear();

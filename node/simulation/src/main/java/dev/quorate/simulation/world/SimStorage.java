@@ -48,6 +48,7 @@ public final class SimStorage implements Storage {
      * @param coldReads share of reads that complete later, in any order among themselves (rules.md A3)
      * @param coldNanos the usual time of such a read
      */
+    @SuppressWarnings("JavaLangClash") // The simulation has no use for java.lang.Character.
     public record Character(long syncNanos, double coldReads, long coldNanos) {
         /** Reads complete at once, and only {@link SimStorage#sync} syncs. */
         public static final Character MANUAL = new Character(Long.MAX_VALUE, 0, 0);

@@ -55,6 +55,6 @@ public final class AnswerSize {
             return kind == Sibling.Content.TOMBSTONE ? 0 : SIBLING_BYTES + value.length();
         }
         Bytes restored = compression.decompress(key.bucketId(), value);
-        return SIBLING_BYTES + (restored == null ? value : restored).length();
+        return (long) SIBLING_BYTES + (restored == null ? value : restored).length();
     }
 }

@@ -189,7 +189,7 @@ final class Reads {
 
     /** From any thread. */
     long untakenBytes() {
-        return UNTAKEN_BYTES - untaken.availablePermits();
+        return (long) UNTAKEN_BYTES - untaken.availablePermits();
     }
 
     private StorageFailedException failed(Throwable cause) {
