@@ -46,6 +46,7 @@ public final class MethodRights {
                 "MultiWrite",
                 "Pipeline",
                 "Scan",
+                "Query",
                 "Changes");
         put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
 
