@@ -117,7 +117,7 @@ final class LivePageIT {
         awaitShown(SOON, FLOWS, "(256 slots from n[123] to n4,?){3}");
 
         succeeds("dev", "kill", "3");
-        awaitShown(Duration.ofSeconds(5), STATES, "n1 NORMAL,n2 NORMAL,n3 DOWN,n4 NORMAL");
+        awaitShown(Trial.FULL ? Duration.ofSeconds(5) : SOON, STATES, "n1 NORMAL,n2 NORMAL,n3 DOWN,n4 NORMAL");
         assertLooksRight();
         assertSortsByKeyboard();
         assertThat(browser.errors).isEmpty();

@@ -30,7 +30,7 @@ final class Trial implements AutoCloseable {
     static final long SEED = Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
 
     /** The long run, on an idle machine, also checks when failures end and how slow the slowest answer was. */
-    private static final boolean FULL = Boolean.getBoolean("trials.full");
+    static final boolean FULL = Boolean.getBoolean("trials.full");
 
     private final String name;
     private final Cluster cluster;

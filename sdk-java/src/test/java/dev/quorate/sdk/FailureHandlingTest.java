@@ -274,7 +274,9 @@ class FailureHandlingTest {
     @EnumSource
     void errorsCarryTheNodesWordsReasonNumbersAndAddress(Transport transport) throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
-                QuorateClient client = client(cluster, transport)) {
+                // The lack of retries ends the call, so it needs no short timeout that the first answer could miss.
+                QuorateClient client =
+                        cluster.builder().transport(transport).retryReserve(1).build()) {
             cluster.nodes.get(0).reaction = request -> new FakeNode.Reaction.Refuse(FakeNode.status(
                     Code.UNAVAILABLE,
                     "QUORUM_NOT_MET",
@@ -282,8 +284,7 @@ class FailureHandlingTest {
                     Map.of("required", "2", "written", "1")));
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
 
-            QuorateException failure = failure(
-                    () -> bucket.put("k".getBytes(), "v", WriteOptions.DEFAULT.withTimeout(Duration.ofMillis(300))));
+            QuorateException failure = failure(() -> bucket.put("k", "v"));
 
             assertThat(failure.reason()).isEqualTo(Reason.QUORUM_NOT_MET);
             assertThat(failure.details()).containsEntry("required", "2").containsEntry("written", "1");

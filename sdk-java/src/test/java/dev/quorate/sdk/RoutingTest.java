@@ -10,6 +10,7 @@ import dev.quorate.sdk.routing.OwnerOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,13 +90,21 @@ class RoutingTest {
                 QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
-            FakeNode leaving = cluster.nodes.get(0);
-            leaving.reaction = request -> FakeNode.refuse(Code.UNAVAILABLE, "NODE_DRAINING");
-            leaving.received.clear();
-            for (int i = 0; i < 200; i++) {
-                assertThat(bucket.get("k").value()).isEqualTo("v");
-            }
-            assertThat(leaving.received.size()).isLessThan(100);
+            AtomicReference<FakeNode> leaving = new AtomicReference<>();
+            // Whichever node the client prefers begins to leave.
+            cluster.nodes.forEach(
+                    node -> node.reaction = request -> leaving.compareAndSet(null, node) || leaving.get() == node
+                            ? FakeNode.refuse(Code.UNAVAILABLE, "NODE_DRAINING")
+                            : new FakeNode.Reaction.Serve());
+            assertThat(bucket.get("k").value()).isEqualTo("v");
+
+            await("20 gets in a row that spare the node").pollInSameThread().until(() -> {
+                leaving.get().received.clear();
+                for (int i = 0; i < 20; i++) {
+                    assertThat(bucket.get("k").value()).isEqualTo("v");
+                }
+                return leaving.get().received.isEmpty();
+            });
         }
     }
 
