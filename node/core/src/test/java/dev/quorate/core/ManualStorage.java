@@ -97,9 +97,20 @@ public final class ManualStorage implements Storage {
 
     @Override
     public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
+        return page(table, entries.tailMap(place(table, range.from())), range, budget);
+    }
+
+    @Override
+    public CompletionStage<Page> scanOrderDescending(KeyRange range, ScanBudget budget) {
+        Bytes end = range.endExclusive();
+        TreeMap<Bytes, Bytes> below = new TreeMap<>(end == null ? entries : entries.headMap(place(Table.ORDER, end)));
+        below.keySet().removeIf(place -> place.at(0) != Table.ORDER.id());
+        return page(Table.ORDER, below.descendingMap(), range, budget);
+    }
+
+    private CompletionStage<Page> page(Table table, Map<Bytes, Bytes> inOrder, KeyRange range, ScanBudget budget) {
         List<Entry> found = new ArrayList<>();
-        for (Map.Entry<Bytes, Bytes> entry :
-                entries.tailMap(place(table, range.from())).entrySet()) {
+        for (Map.Entry<Bytes, Bytes> entry : inOrder.entrySet()) {
             Bytes place = entry.getKey();
             Bytes key = Bytes.owning(Arrays.copyOfRange(place.unsafeArray(), 1, place.length()));
             if (place.at(0) != table.id() || !range.contains(key)) {

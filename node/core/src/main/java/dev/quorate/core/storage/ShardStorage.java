@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's storage as one of several shards sees it: the records, leaves, hints and marks of its range, and entries of its own in {@link Table#META}. So a shard
+ * A node's storage as one of several shards sees it: the records of its range with their leaves and index entries, and entries of its own in {@link Table#META}. So a shard
  * works as if it had the storage for itself. A node with one loop does not use this class.
  */
 public final class ShardStorage implements Storage {
@@ -63,7 +63,7 @@ public final class ShardStorage implements Storage {
     @Override
     public CompletionStage<Page> scan(Table table, KeyRange keys, ScanBudget budget) {
         return switch (table) {
-            case DATA -> shared().scan(table, common(keys, hashes), budget);
+            case DATA, ORDER -> shared().scan(table, common(keys, hashes), budget);
             case MERKLE -> shared().scan(table, common(keys, leaves), budget);
             case HINTS, MARKS ->
                 shared().scan(table, common(keys, HintTable.narrowed(keys, hashes)), budget)
@@ -76,6 +76,11 @@ public final class ShardStorage implements Storage {
                         .thenApply(ShardStorage::withPlainKeys);
             }
         };
+    }
+
+    @Override
+    public CompletionStage<Page> scanOrderDescending(KeyRange keys, ScanBudget budget) {
+        return shared().scanOrderDescending(common(keys, hashes), budget);
     }
 
     @Override

@@ -56,6 +56,12 @@ public interface Storage {
     CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget);
 
     /**
+     * Like a {@link #scan} of {@link Table#ORDER}, but from the highest key of the range to the lowest. Continue with {@link KeyRange#before} the page's
+     * {@link Page#resumeAfter}.
+     */
+    CompletionStage<Page> scanOrderDescending(KeyRange range, ScanBudget budget);
+
+    /**
      * Like a {@link #scan} of {@link Table#DATA}, but storage may skip the records of other buckets. The caller still checks the bucket of each record. A
      * damaged record that may belong to one of these buckets is never skipped (rules.md A7).
      *
@@ -188,6 +194,15 @@ public interface Storage {
         /** The rest of this range after {@code last}, the {@link Page#resumeAfter} of the previous page. */
         public KeyRange after(Bytes last) {
             return new KeyRange(Bytes.owning(Arrays.copyOf(last.unsafeArray(), last.length() + 1)), endExclusive);
+        }
+
+        /** The rest of this range below {@code last}, the {@link Page#resumeAfter} of the previous descending page. */
+        public KeyRange before(Bytes last) {
+            return new KeyRange(from, last);
+        }
+
+        public boolean isEmpty() {
+            return endExclusive != null && from.compareTo(endExclusive) >= 0;
         }
 
         public boolean contains(Bytes key) {

@@ -18,7 +18,12 @@ public enum Table {
     /** Cluster number (4 bytes) and key hash to the age and size of a write that has not reached that cluster: {@link MarkTable}. */
     MARKS(6),
     /** Bucket (4 bytes), stamp (8 bytes) and key hash to the key that has changed: {@link ChangeTable}. */
-    CHANGES(7);
+    CHANGES(7),
+    /**
+     * Group hash (16 bytes) and sort key to a checksum of both, for each record of a bucket with a separator. It is the only table that can be read in
+     * both directions: {@link Storage#scanOrderDescending}. Earlier releases lack it, so it must stay empty below level 8.
+     */
+    ORDER(8);
 
     private final int id;
 

@@ -1,5 +1,6 @@
 package dev.quorate.core.storage;
 
+import java.util.Collections;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -293,6 +294,44 @@ public abstract class StorageContractTest {
     }
 
     @Test
+    void theOrderIsReadInBothDirectionsBetweenAnyBorders() {
+        assertThat(descendingPages(host(), KeyRange.ALL, PLENTY)).isEmpty();
+        Bytes longest = value("c".repeat(WriteBatch.MAX_KEY_LENGTH));
+        commit(WriteBatch.put(Table.ORDER, value("b"), value("stored"))
+                .andPut(Table.ORDER, longest, value("stored"))
+                .andPut(Table.ORDER, value("d"), value("stored"))
+                .andPut(Table.ORDER, value("e"), value("stored"))
+                .andPut(Table.CHANGES, value("c"), value("of another table")));
+        host().restart();
+        commit(WriteBatch.put(Table.ORDER, value("bb"), value("new"))
+                .andPut(Table.ORDER, value("e"), value("new"))
+                .andDelete(Table.ORDER, value("d")));
+        List<Entry> all = List.of(
+                new Entry(value("b"), value("stored")),
+                new Entry(value("bb"), value("new")),
+                new Entry(longest, value("stored")),
+                new Entry(value("e"), value("new")));
+        Bytes tooLong = KeyRange.ALL.after(longest).from();
+        List<Bytes> borders =
+                List.of(Bytes.EMPTY, value("b"), value("bb"), longest, tooLong, value("d"), value("e"), value("x"));
+
+        for (Bytes from : borders) {
+            List<KeyRange> ranges = new ArrayList<>(List.of(new KeyRange(from, null)));
+            borders.forEach(end -> ranges.add(new KeyRange(from, end)));
+            for (KeyRange range : ranges) {
+                List<Entry> expected = new ArrayList<>(all);
+                expected.removeIf(entry -> !range.contains(entry.key()));
+                for (ScanBudget budget : List.of(PLENTY, new ScanBudget(1, 1))) {
+                    assertThat(scan(Table.ORDER, range, budget)).as("%s", range).isEqualTo(expected);
+                    assertThat(descendingPages(host(), range, budget))
+                            .as("%s", range)
+                            .isEqualTo(reversed(expected));
+                }
+            }
+        }
+    }
+
+    @Test
     void anIdleStorageRefusesNothing() {
         for (WriteKind kind : WriteKind.values()) {
             assertThat(host().<Storage.@Nullable Pressure>onLoop(
@@ -423,6 +462,9 @@ public abstract class StorageContractTest {
             });
             ScanBudget budget = new ScanBudget(1 + random.nextInt(8), 1 + random.nextInt(400));
             assertThat(scanPages(host, table, range, budget)).isEqualTo(expected);
+            if (table == Table.ORDER) {
+                assertThat(descendingPages(host, range, budget)).isEqualTo(reversed(expected));
+            }
         }
 
         private void crash() {
@@ -435,6 +477,8 @@ public abstract class StorageContractTest {
                 scanPages(host, table, KeyRange.ALL, PLENTY).forEach(entry -> content.put(entry.key(), entry.value()));
                 found.put(table, content);
             }
+            assertThat(descendingPages(host, KeyRange.ALL, new ScanBudget(3, 400)))
+                    .isEqualTo(reversed(scanPages(host, Table.ORDER, KeyRange.ALL, PLENTY)));
             for (int length = batches.size(); length >= promised; length--) {
                 if (replay(base, batches.subList(0, length)).equals(found)) {
                     startAgain(length);
@@ -539,6 +583,25 @@ public abstract class StorageContractTest {
             assertThat(left.contains(last)).as("page of %s moves on", left).isTrue();
             left = left.after(last);
         }
+    }
+
+    private static List<Entry> descendingPages(Host host, KeyRange range, ScanBudget budget) {
+        Page page = host.await(
+                host.<CompletionStage<Page>>onLoop(() -> host.storage().scanOrderDescending(range, budget)));
+        assertThat(page.entries()).hasSizeLessThanOrEqualTo(budget.maxEntries());
+        List<Entry> entries = new ArrayList<>(page.entries());
+        Bytes last = page.resumeAfter();
+        if (last != null) {
+            assertThat(range.contains(last)).as("page of %s moves on", range).isTrue();
+            entries.addAll(descendingPages(host, range.before(last), budget));
+        }
+        return entries;
+    }
+
+    private static List<Entry> reversed(List<Entry> entries) {
+        List<Entry> reversed = new ArrayList<>(entries);
+        Collections.reverse(reversed);
+        return reversed;
     }
 
     /** For commits whose outcome the test checks in another way. */

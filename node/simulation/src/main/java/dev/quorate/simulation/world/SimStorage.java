@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -339,11 +340,24 @@ public final class SimStorage implements Storage {
         if (table == Table.DATA && blocks.meets(block -> block.meets(range))) {
             return blocks.failure();
         }
+        return page(visible(table).tailMap(range.from(), true), range, budget, wanted);
+    }
+
+    @Override
+    public CompletionStage<Page> scanOrderDescending(KeyRange range, ScanBudget budget) {
+        Bytes end = range.endExclusive();
+        NavigableMap<Bytes, Bytes> below =
+                end == null ? visible(Table.ORDER) : visible(Table.ORDER).headMap(end, false);
+        return page(below.descendingMap(), range, budget, value -> true);
+    }
+
+    /** @param fromStart begins where the scan does, and has its direction */
+    private CompletionStage<Page> page(
+            Map<Bytes, Bytes> fromStart, KeyRange range, ScanBudget budget, Predicate<Bytes> wanted) {
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
         @Nullable Bytes resumeAfter = null;
-        Iterator<Map.Entry<Bytes, Bytes>> inOrder =
-                visible(table).tailMap(range.from(), true).entrySet().iterator();
+        Iterator<Map.Entry<Bytes, Bytes>> inOrder = fromStart.entrySet().iterator();
         while (inOrder.hasNext()) {
             Map.Entry<Bytes, Bytes> next = inOrder.next();
             if (!range.contains(next.getKey())) {

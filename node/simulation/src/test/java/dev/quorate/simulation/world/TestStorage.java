@@ -276,6 +276,13 @@ public final class TestStorage implements Storage {
     }
 
     @Override
+    public CompletionStage<Page> scanOrderDescending(KeyRange range, ScanBudget budget) {
+        scans.merge(Table.ORDER, 1, Integer::sum);
+        return storage.scanOrderDescending(
+                range, new ScanBudget(Math.min(mostInAPage, budget.maxEntries()), budget.maxBytes()));
+    }
+
+    @Override
     public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
         scans.merge(Table.DATA, 1, Integer::sum);
         return storage.scanBuckets(

@@ -23,6 +23,7 @@ import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.StorageStats;
 import dev.quorate.server.storage.lmdb.LmdbDamage;
 import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.server.storage.memtable.Checkpoints;
 import dev.quorate.server.storage.memtable.MemoryTable;
 import dev.quorate.server.storage.memtable.MemoryTables;
@@ -302,40 +303,41 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
 
     @Override
     public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
-        return scan(table, null, range, budget);
+        return scan(TableScan.ascending(table, range, budget));
+    }
+
+    @Override
+    public CompletionStage<Page> scanOrderDescending(KeyRange range, ScanBudget budget) {
+        return scan(TableScan.orderDescending(range, budget));
     }
 
     @Override
     public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
-        return scan(Table.DATA, bucketIds, range, budget);
+        return scan(TableScan.ofBuckets(bucketIds, range, budget));
     }
 
-    private CompletionStage<Page> scan(
-            Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+    private CompletionStage<Page> scan(TableScan scan) {
         if (ended != null) {
             return CompletableFuture.failedFuture(ended);
         }
-        Bytes end = range.endExclusive();
-        if (end != null && range.from().compareTo(end) >= 0) {
+        if (scan.range().isEmpty()) {
             return CompletableFuture.completedFuture(new Page(List.of(), null));
         }
         if (shared.reads.onLoop()) {
-            return reads.scanNow(table, bucketIds, range, budget)
-                    .thenApply(found -> ScanMerge.page(memory.newestFirst(), table, bucketIds, range, budget, found));
+            return reads.scanNow(scan).thenApply(found -> ScanMerge.page(memory.newestFirst(), scan, found));
         }
         // Pinned before LMDB is read: a table flushed and dropped meanwhile may be newer than what the reader saw.
         List<MemoryTable> pinned = memory.newestFirst();
         pinned.forEach(MemoryTable::pin);
-        CompletionStage<Page> page = reads.scanFromPool(table, bucketIds, range, budget)
-                .thenApply(found -> {
-                    List<MemoryTable> newestFirst = memory.newestFirst();
-                    for (MemoryTable each : pinned) {
-                        if (!newestFirst.contains(each)) {
-                            newestFirst.add(each);
-                        }
-                    }
-                    return ScanMerge.page(newestFirst, table, bucketIds, range, budget, found);
-                });
+        CompletionStage<Page> page = reads.scanFromPool(scan).thenApply(found -> {
+            List<MemoryTable> newestFirst = memory.newestFirst();
+            for (MemoryTable each : pinned) {
+                if (!newestFirst.contains(each)) {
+                    newestFirst.add(each);
+                }
+            }
+            return ScanMerge.page(newestFirst, scan, found);
+        });
         return page.whenComplete((merged, failure) -> pinned.forEach(memory::unpin));
     }
 
@@ -492,7 +494,8 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         if (!shared.tables.hasSeveralLoops()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return reads.scanNow(Table.META, null, KeyRange.ALL, new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE))
+        return reads.scanNow(TableScan.ascending(
+                        Table.META, KeyRange.ALL, new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE)))
                 .thenApply(all -> forOneLoop.apply(all.entries()).changes());
     }
 

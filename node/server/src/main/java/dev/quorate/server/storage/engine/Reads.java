@@ -2,8 +2,6 @@ package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
-import dev.quorate.core.storage.Storage.KeyRange;
-import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.server.log.FatalErrors;
@@ -13,12 +11,12 @@ import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.lmdb.LmdbReader;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.lmdb.ReadAhead;
+import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.server.storage.runs.DamagedBlockException;
 import dev.quorate.server.storage.space.MachineLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -135,14 +133,12 @@ final class Reads {
             return fromPool(reader -> reader.get(table, key), value -> value == null ? 0 : value.length());
         }
 
-        CompletionStage<LmdbReader.Found> scanNow(
-                Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
-            return now(reader -> reader.scan(table, bucketIds, range, budget));
+        CompletionStage<LmdbReader.Found> scanNow(TableScan scan) {
+            return now(reader -> reader.scan(scan));
         }
 
-        CompletionStage<LmdbReader.Found> scanFromPool(
-                Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
-            return fromPool(reader -> reader.scan(table, bucketIds, range, budget), LmdbReader.Found::bytes);
+        CompletionStage<LmdbReader.Found> scanFromPool(TableScan scan) {
+            return fromPool(reader -> reader.scan(scan), LmdbReader.Found::bytes);
         }
 
         private <T extends @Nullable Object> CompletionStage<T> now(Function<LmdbReader, T> read) {

@@ -3,13 +3,13 @@ package dev.quorate.server.storage.engine;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage.Entry;
-import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.server.storage.lmdb.LmdbReader;
+import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.server.storage.memtable.MemoryTable;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,30 +43,30 @@ final class ScanMerge {
     }
 
     private final Table table;
+    private final boolean descending;
     private final List<Peeking<TableMutation>> newestFirst;
     private final Peeking<Entry> onDisk;
 
-    private ScanMerge(Table table, List<Peeking<TableMutation>> newestFirst, Peeking<Entry> onDisk) {
-        this.table = table;
+    private ScanMerge(TableScan scan, List<Peeking<TableMutation>> newestFirst, Peeking<Entry> onDisk) {
+        this.table = scan.table();
+        this.descending = scan.descending();
         this.newestFirst = newestFirst;
         this.onDisk = onDisk;
     }
 
-    /** The range is not empty. With {@code bucketIds}, the records of other buckets in the memory tables are skipped. */
-    static Page page(
-            List<MemoryTable> newestFirst,
-            Table table,
-            @Nullable Set<Integer> bucketIds,
-            KeyRange range,
-            ScanBudget budget,
-            LmdbReader.Found found) {
-        List<Peeking<TableMutation>> inMemory = newestFirst.stream()
-                // What LMDB has from a table already must not be added to it again.
-                .filter(each -> !table.combining() || each.lastLsn() > found.checkpoint())
-                .map(each -> new Peeking<>(each.range(table, range)))
-                .toList();
-        return new ScanMerge(table, inMemory, new Peeking<>(found.entries().iterator()))
-                .page(bucketIds, budget, found.coveredTo());
+    /** The range is not empty. If the scan names buckets, the records of other buckets in the memory tables are skipped. */
+    static Page page(List<MemoryTable> newestFirst, TableScan scan, LmdbReader.Found found) {
+        Table table = scan.table();
+        List<Peeking<TableMutation>> inMemory = new ArrayList<>(newestFirst.size());
+        for (MemoryTable each : newestFirst) {
+            // What LMDB has from a table already must not be added to it again.
+            if (!table.combining() || each.lastLsn() > found.checkpoint()) {
+                inMemory.add(new Peeking<>(
+                        scan.descending() ? each.descending(table, scan.range()) : each.range(table, scan.range())));
+            }
+        }
+        return new ScanMerge(scan, inMemory, new Peeking<>(found.entries().iterator()))
+                .page(scan.bucketIds(), scan.budget(), found.coveredTo());
     }
 
     private Page page(@Nullable Set<Integer> bucketIds, ScanBudget budget, @Nullable Bytes coveredTo) {
@@ -76,8 +76,8 @@ final class ScanMerge {
         long skippedBytes = 0;
         @Nullable Bytes last = null;
         while (true) {
-            @Nullable Bytes key = smallestKey();
-            if (key == null || coveredTo != null && key.compareTo(coveredTo) > 0) {
+            @Nullable Bytes key = nextKey();
+            if (key == null || coveredTo != null && isBefore(coveredTo, key)) {
                 // Beyond that key LMDB may have entries that were not read.
                 return new Page(entries, coveredTo);
             }
@@ -101,16 +101,20 @@ final class ScanMerge {
         }
     }
 
-    private @Nullable Bytes smallestKey() {
+    private boolean isBefore(Bytes key, Bytes other) {
+        return descending ? key.compareTo(other) > 0 : key.compareTo(other) < 0;
+    }
+
+    private @Nullable Bytes nextKey() {
         @Nullable Entry entry = onDisk.head();
-        @Nullable Bytes smallest = entry == null ? null : entry.key();
+        @Nullable Bytes first = entry == null ? null : entry.key();
         for (Peeking<TableMutation> each : newestFirst) {
             @Nullable TableMutation change = each.head();
-            if (change != null && (smallest == null || change.key().compareTo(smallest) < 0)) {
-                smallest = change.key();
+            if (change != null && (first == null || isBefore(change.key(), first))) {
+                first = change.key();
             }
         }
-        return smallest;
+        return first;
     }
 
     /** The newest value of the key, or its sum in a combining table; null if deleted. Moves every source beyond it. */

@@ -39,7 +39,7 @@ public final class LmdbReader {
     }
 
     /**
-     * Entries in key order. {@code coveredTo}: they are complete from the start of the range to this key; null: to its end. The
+     * Entries in the order of the scan. {@code coveredTo}: they are complete from the start of the range to this key; null: to its end. The
      * checkpoint says which batches they include; it is read only for combining tables.
      */
     public record Found(List<Entry> entries, @Nullable Bytes coveredTo, long checkpoint) {
@@ -75,17 +75,26 @@ public final class LmdbReader {
     }
 
     public Found scan(Table table, KeyRange range, ScanBudget budget) {
+        return scan(TableScan.ascending(table, range, budget));
+    }
+
+    public Found scan(TableScan scan) {
+        Table table = scan.table();
         enter();
         try {
             if (isInRuns(table)) {
-                Page page = runs.scan(range, budget);
+                Set<Integer> bucketIds = scan.bucketIds();
+                Page page = bucketIds == null ? null : BucketScan.page(runs, bucketIds, scan.range(), scan.budget());
+                if (page == null) {
+                    page = runs.scan(scan.range(), scan.budget());
+                }
                 return new Found(page.entries(), page.resumeAfter(), 0);
             }
             MainEnvironment main = tables.environment();
             Txn<ByteBuffer> txn = renewedIn(main);
             try (Cursor<ByteBuffer> cursor = main.database(table).openCursor(txn)) {
                 long checkpoint = table.combining() ? Fact.CHECKPOINT.get(main, txn) : 0;
-                return scan(cursor, range, budget, checkpoint);
+                return scan(cursor, scan, checkpoint);
             } finally {
                 txn.reset();
             }
@@ -94,37 +103,15 @@ public final class LmdbReader {
         }
     }
 
-    /** @param bucketIds null for a scan that skips nothing; otherwise the table is that of records */
-    public Found scan(Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
-        if (bucketIds != null && isInRuns(table)) {
-            enter();
-            try {
-                Page page = BucketScan.page(runs, bucketIds, range, budget);
-                if (page != null) {
-                    return new Found(page.entries(), page.resumeAfter(), 0);
-                }
-            } finally {
-                exit();
-            }
-        }
-        return scan(table, range, budget);
-    }
-
-    private Found scan(Cursor<ByteBuffer> cursor, KeyRange range, ScanBudget budget, long checkpoint) {
+    private Found scan(Cursor<ByteBuffer> cursor, TableScan scan, long checkpoint) {
+        KeyRange range = scan.range();
+        ScanBudget budget = scan.budget();
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
-        // LMDB has no empty keys, and refuses to look for one.
-        boolean found =
-                range.from().isEmpty() ? cursor.first() : cursor.get(keyBuffer(range.from()), GetOp.MDB_SET_RANGE);
-        Bytes end = range.endExclusive();
+        boolean found = scan.descending() ? seekBelow(cursor, range.endExclusive()) : seek(cursor, range.from());
         while (found) {
             Bytes at = Bytes.copyOf(cursor.key());
-            if (at.compareTo(range.from()) < 0) {
-                // The start of the range is longer than any key, so LMDB was asked for its beginning only.
-                found = cursor.next();
-                continue;
-            }
-            if (end != null && at.compareTo(end) >= 0) {
+            if (!range.contains(at)) {
                 break;
             }
             if (entries.size() >= budget.maxEntries() || bytes >= budget.maxBytes()) {
@@ -133,9 +120,23 @@ public final class LmdbReader {
             Entry entry = new Entry(at, Bytes.copyOf(cursor.val()));
             entries.add(entry);
             bytes += entry.key().length() + entry.value().length();
-            found = cursor.next();
+            found = scan.descending() ? cursor.prev() : cursor.next();
         }
         return new Found(entries, null, checkpoint);
+    }
+
+    /** Moves to the lowest key that is not below the border, and returns whether there is one. */
+    private boolean seek(Cursor<ByteBuffer> cursor, Bytes border) {
+        // LMDB has no empty keys, and refuses to look for one.
+        boolean found = border.isEmpty() ? cursor.first() : cursor.get(keyBuffer(border), GetOp.MDB_SET_RANGE);
+        // Of a border that is longer than any key, LMDB was asked for the beginning only.
+        boolean cut = border.length() > WriteBatch.MAX_KEY_LENGTH;
+        return found && cut && Bytes.copyOf(cursor.key()).compareTo(border) < 0 ? cursor.next() : found;
+    }
+
+    /** Moves to the highest key below the border, or to the last one without a border, and returns whether there is one. */
+    private boolean seekBelow(Cursor<ByteBuffer> cursor, @Nullable Bytes border) {
+        return border != null && seek(cursor, border) ? cursor.prev() : cursor.last();
     }
 
     /** An environment that a {@link TablesCopy} has replaced closes its transactions itself. */

@@ -119,7 +119,12 @@ public final class MemoryTable {
             });
             return deltas.iterator();
         }
-        return tables.get(table.ordinal()).range(range, frozen);
+        return tables.get(table.ordinal()).range(range, false, frozen);
+    }
+
+    /** Like {@link #range}, from the highest key to the lowest. Not of a combining table. */
+    public Iterator<TableMutation> descending(Table table, KeyRange range) {
+        return tables.get(table.ordinal()).range(range, true, frozen);
     }
 
     /** The changes of {@link Table#DATA}, whose keys are hashes. Call when the table is frozen. */

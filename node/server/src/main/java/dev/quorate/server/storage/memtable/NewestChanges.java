@@ -14,7 +14,6 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.PrimitiveIterator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the hash beside the address: a look-up reads the index once, and then the right entry. {@link SortedIndex} sorts the entries when a flush or a scan needs
  * their order.
  */
-final class NewestChanges {
+final class NewestChanges implements SortedIndex.Keys {
     /** What a key costs beyond the bytes of its entry: its places in both indexes. */
     static final int OVERHEAD_BYTES = 32;
 
@@ -59,7 +58,6 @@ final class NewestChanges {
     // number of a chunk above the position in it: only the first entry of a chunk may be longer than CHUNK_BYTES.
     private static final int ADDRESS_BITS = 40;
     private static final long ADDRESS = (1L << ADDRESS_BITS) - 1;
-    private static final long NONE = -1;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -78,13 +76,13 @@ final class NewestChanges {
     NewestChanges(Table table, Deque<byte[]> spareChunks) {
         this.table = table;
         this.spareChunks = spareChunks;
-        this.sorted = new SortedIndex(prefixBytes(table), this::compareKeys);
+        this.sorted = new SortedIndex(prefixBytes(table), this);
     }
 
     /** What many keys of a table have in common at their beginning. */
     private static int prefixBytes(Table table) {
         return switch (table) {
-            case DATA, META, MERKLE -> 0;
+            case DATA, META, MERKLE, ORDER -> 0;
             // The owner, the second, the cluster, or the bucket.
             case HINTS, DUE, MARKS, CHANGES -> Integer.BYTES;
         };
@@ -164,14 +162,25 @@ final class NewestChanges {
         return found == 0 ? null : new TableMutation(table, key, valueOf(addressIn(found)));
     }
 
-    /** In key order. With {@code frozen} any number of threads may iterate; without, it is good until the next put. */
-    Iterator<TableMutation> range(KeyRange range, boolean frozen) {
-        return new Range(range, frozen);
+    /** In key order, or against it. With {@code frozen} any number of threads may iterate; without, it is good until the next put. */
+    Iterator<TableMutation> range(KeyRange range, boolean descending, boolean frozen) {
+        PrimitiveIterator.OfLong addresses = sorted.walk(range, descending, frozen);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return addresses.hasNext();
+            }
+
+            @Override
+            public TableMutation next() {
+                return changeOf(addresses.nextLong());
+            }
+        };
     }
 
     /** All changes without copies of their values, after the last put. The keys must be hashes. */
     RunCursor byHash() {
-        PrimitiveIterator.OfLong addresses = sorted.from(new byte[0], true);
+        PrimitiveIterator.OfLong addresses = sorted.walk(KeyRange.ALL, false, true);
         ByteBuffer[] buffers =
                 Arrays.stream(chunks, 0, chunkCount).map(ByteBuffer::wrap).toArray(ByteBuffer[]::new);
         return new RunCursor() {
@@ -330,7 +339,8 @@ final class NewestChanges {
         return (int) INT.get(chunkOf(address), offset(address) + field);
     }
 
-    private int compareKeys(long left, long right) {
+    @Override
+    public int compare(long left, long right) {
         byte[] leftChunk = chunkOf(left);
         byte[] rightChunk = chunkOf(right);
         int leftAt = offset(left);
@@ -344,43 +354,10 @@ final class NewestChanges {
                 rightAt + KEY_AT + keyLength(rightChunk, rightAt));
     }
 
-    private int compareKey(long address, byte[] key) {
+    @Override
+    public int compare(long address, byte[] key) {
         byte[] chunk = chunkOf(address);
         int at = offset(address);
         return Arrays.compareUnsigned(chunk, at + KEY_AT, at + KEY_AT + keyLength(chunk, at), key, 0, key.length);
-    }
-
-    private final class Range implements Iterator<TableMutation> {
-        private final @Nullable Bytes endExclusive;
-        private final PrimitiveIterator.OfLong addresses;
-        private long next = NONE;
-
-        Range(KeyRange range, boolean frozen) {
-            byte[] from = range.from().unsafeArray();
-            this.endExclusive = range.endExclusive();
-            this.addresses = sorted.from(from, frozen);
-            do {
-                advance();
-            } while (next != NONE && compareKey(next, from) < 0);
-        }
-
-        private void advance() {
-            next = addresses.hasNext() ? addresses.nextLong() : NONE;
-        }
-
-        @Override
-        public boolean hasNext() {
-            return next != NONE && (endExclusive == null || compareKey(next, endExclusive.unsafeArray()) < 0);
-        }
-
-        @Override
-        public TableMutation next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
-            }
-            TableMutation change = changeOf(next);
-            advance();
-            return change;
-        }
     }
 }

@@ -1,95 +1,102 @@
 package dev.quorate.server.storage.memtable;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.storage.Storage.KeyRange;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Map;
+import java.util.Iterator;
+import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of {@link NewestChanges} in the order of their keys, which are sorted only when a caller needs it. An entry is in the bin of the
- * first bits of its key, and a bin is sorted when it is read, so that a page of a scan sorts little. That holds as long as keys are spread
- * over the bins, so where all keys begin alike, those bits come after the beginning, and each beginning has bins of its own.
+ * The entries of {@link NewestChanges} in the order of their keys, which are sorted only when a caller needs it. An entry is in the {@link SortedBin} of
+ * the first bits of its key, and a bin is sorted when it is read, so that a page of a scan sorts little. Where all keys begin alike, those bits come
+ * after the beginning, and each beginning has bins of its own.
  */
 final class SortedIndex {
     private static final int BITS = 10;
     private static final int COUNT = 1 << BITS;
     private static final int MOST_PREFIX_BYTES = Integer.BYTES;
+    private static final long NONE = -1;
+
+    /** Compares the keys of entries, which are given by their addresses, as unsigned bytes. */
+    interface Keys {
+        int compare(long left, long right);
+
+        int compare(long address, byte[] key);
+    }
 
     private final int prefixBytes;
-    private final Comparator<Long> byKey;
-    private final TreeMap<Integer, PrefixGroup> groups = new TreeMap<>(Integer::compareUnsigned);
-    private @Nullable PrefixGroup lastUsed;
+    private final Keys keys;
+    private final TreeMap<Integer, PrefixBins> byPrefix = new TreeMap<>(Integer::compareUnsigned);
+    private @Nullable PrefixBins lastUsed;
 
     /** The bins of the keys that begin alike. */
-    private static final class PrefixGroup {
+    private static final class PrefixBins {
         private final int prefix;
-        private final long[][] entries = new long[COUNT][];
-        private final int[] counts = new int[COUNT];
-        private final boolean[] unsorted = new boolean[COUNT];
+        private final @Nullable SortedBin[] bins = new SortedBin[COUNT];
 
-        PrefixGroup(int prefix) {
+        PrefixBins(int prefix) {
             this.prefix = prefix;
+        }
+
+        boolean isEmpty() {
+            return Arrays.stream(bins).allMatch(bin -> bin == null || bin.isEmpty());
         }
     }
 
-    /**
-     * @param prefixBytes how many bytes at the beginning of a key many others share, 0 to 4
-     * @param byKey orders two entries, given by their addresses
-     */
-    SortedIndex(int prefixBytes, Comparator<Long> byKey) {
+    /** @param prefixBytes how many bytes at the beginning of a key many others share, 0 to 4 */
+    SortedIndex(int prefixBytes, Keys keys) {
         if (prefixBytes < 0 || prefixBytes > MOST_PREFIX_BYTES) {
             throw new IllegalArgumentException("a prefix of " + prefixBytes + " bytes; 0 to " + MOST_PREFIX_BYTES);
         }
         this.prefixBytes = prefixBytes;
-        this.byKey = byKey;
+        this.keys = keys;
     }
 
     /** @param keepArrays for a load like the one before; what was empty in it goes in any case */
     void clear(boolean keepArrays) {
         lastUsed = null;
-        groups.values()
-                .removeIf(group -> !keepArrays || Arrays.stream(group.counts).allMatch(count -> count == 0));
-        for (PrefixGroup group : groups.values()) {
-            Arrays.fill(group.counts, 0);
-            Arrays.fill(group.unsorted, false);
+        byPrefix.values().removeIf(each -> !keepArrays || each.isEmpty());
+        for (PrefixBins each : byPrefix.values()) {
+            for (SortedBin bin : each.bins) {
+                if (bin != null) {
+                    bin.clear();
+                }
+            }
         }
     }
 
+    /** The entry at this address must have its key already. */
     void add(byte[] key, long address) {
-        PrefixGroup group = groupOf(prefixOf(key));
-        int bin = binOf(key);
-        long[] entries = group.entries[bin];
-        int count = group.counts[bin];
-        if (entries == null) {
-            entries = new long[4];
-        } else if (count == entries.length) {
-            entries = Arrays.copyOf(entries, 2 * count);
+        PrefixBins alike = binsOf(prefixOf(key));
+        int number = binOf(key);
+        SortedBin bin = alike.bins[number];
+        if (bin == null) {
+            bin = new SortedBin(keys);
+            alike.bins[number] = bin;
         }
-        entries[count] = address;
-        group.entries[bin] = entries;
-        group.counts[bin] = count + 1;
-        group.unsorted[bin] = true;
+        bin.add(address);
     }
 
-    private PrefixGroup groupOf(int prefix) {
-        PrefixGroup group = lastUsed;
-        if (group == null || group.prefix != prefix) {
-            group = groups.computeIfAbsent(prefix, PrefixGroup::new);
-            lastUsed = group;
+    private PrefixBins binsOf(int prefix) {
+        PrefixBins alike = lastUsed;
+        if (alike == null || alike.prefix != prefix) {
+            alike = byPrefix.computeIfAbsent(prefix, PrefixBins::new);
+            lastUsed = alike;
         }
-        return group;
+        return alike;
     }
 
     /**
-     * The addresses in key order, from the first bin that can hold the key or a greater one: what comes first may be smaller.
+     * The addresses of the keys in the range. It sorts no bin outside the range.
      *
      * @param frozen any number of threads may iterate; without, it is good until the next {@link #add}
      */
-    PrimitiveIterator.OfLong from(byte[] key, boolean frozen) {
-        return new Walk(key, frozen);
+    PrimitiveIterator.OfLong walk(KeyRange range, boolean descending, boolean frozen) {
+        return new Walk(range, descending, frozen);
     }
 
     /** Bytes that a short key lacks count as zero: it sorts before all keys that it is the beginning of. */
@@ -110,65 +117,85 @@ final class SortedIndex {
         return at < key.length ? key[at] & 0xff : 0;
     }
 
-    /** The entries of a bin in key order. Frozen ones are read by two threads, so they are sorted in a copy. */
-    private long[] sorted(PrefixGroup group, int bin, boolean frozen) {
-        long[] entries = group.entries[bin];
-        int count = group.counts[bin];
-        if (entries == null || !group.unsorted[bin]) {
-            return entries == null ? new long[0] : Arrays.copyOf(entries, count);
-        }
-        Long[] order = new Long[count];
-        Arrays.setAll(order, i -> entries[i]);
-        Arrays.sort(order, byKey);
-        long[] result = new long[count];
-        Arrays.setAll(result, i -> order[i]);
-        if (!frozen) {
-            System.arraycopy(result, 0, entries, 0, count);
-            group.unsorted[bin] = false;
-        }
-        return result;
-    }
-
     private final class Walk implements PrimitiveIterator.OfLong {
+        private final byte[] from;
+        private final byte @Nullable [] end;
+        private final boolean descending;
         private final boolean frozen;
-        private @Nullable PrefixGroup group;
-        private int bin;
-        private long[] entries = new long[0];
-        private int next;
+        private final Iterator<PrefixBins> prefixes;
+        private @Nullable PrefixBins alike;
+        private int nextBin;
+        private int binsLeft;
+        private PrimitiveIterator.@Nullable OfLong inBin;
+        private long next;
 
-        Walk(byte[] key, boolean frozen) {
+        Walk(KeyRange range, boolean descending, boolean frozen) {
+            Bytes endExclusive = range.endExclusive();
+            this.from = range.from().unsafeArray();
+            this.end = endExclusive == null ? null : endExclusive.unsafeArray();
+            this.descending = descending;
             this.frozen = frozen;
-            int prefix = prefixOf(key);
-            Map.@Nullable Entry<Integer, PrefixGroup> first = groups.ceilingEntry(prefix);
-            enter(first, first != null && first.getKey() == prefix ? binOf(key) : 0);
+            int first = prefixOf(from);
+            NavigableMap<Integer, PrefixBins> within = range.isEmpty()
+                    ? byPrefix.subMap(first, false, first, false)
+                    : byPrefix.subMap(first, true, end == null ? -1 : prefixOf(end), true);
+            this.prefixes =
+                    (descending ? within.descendingMap() : within).values().iterator();
+            this.next = find();
         }
 
-        private void enter(Map.@Nullable Entry<Integer, PrefixGroup> found, int firstBin) {
-            group = found == null ? null : found.getValue();
-            bin = firstBin;
-            next = 0;
-            entries = group == null ? new long[0] : sorted(group, bin, frozen);
+        private long find() {
+            PrimitiveIterator.OfLong addresses = inBin;
+            while (addresses == null || !addresses.hasNext()) {
+                SortedBin bin = nextBin();
+                if (bin == null) {
+                    return NONE;
+                }
+                // The border lies in the first bin that holds anything, or before it.
+                byte[] border = addresses != null ? null : descending ? end : from;
+                addresses = bin.walk(border, descending, frozen);
+                inBin = addresses;
+            }
+            long address = addresses.nextLong();
+            boolean inRange =
+                    descending ? keys.compare(address, from) >= 0 : end == null || keys.compare(address, end) < 0;
+            return inRange ? address : NONE;
+        }
+
+        private @Nullable SortedBin nextBin() {
+            while (true) {
+                while (alike != null && binsLeft > 0) {
+                    SortedBin bin = alike.bins[nextBin];
+                    nextBin += descending ? -1 : 1;
+                    binsLeft--;
+                    if (bin != null && !bin.isEmpty()) {
+                        return bin;
+                    }
+                }
+                if (!prefixes.hasNext()) {
+                    return null;
+                }
+                alike = prefixes.next();
+                int lowest = alike.prefix == prefixOf(from) ? binOf(from) : 0;
+                int highest = end != null && alike.prefix == prefixOf(end) ? binOf(end) : COUNT - 1;
+                nextBin = descending ? highest : lowest;
+                binsLeft = highest - lowest + 1;
+            }
         }
 
         @Override
         public boolean hasNext() {
-            while (group != null && next == entries.length) {
-                if (bin == COUNT - 1) {
-                    enter(groups.higherEntry(group.prefix), 0);
-                } else {
-                    entries = sorted(group, ++bin, frozen);
-                    next = 0;
-                }
-            }
-            return next < entries.length;
+            return next != NONE;
         }
 
         @Override
         public long nextLong() {
-            if (!hasNext()) {
+            if (next == NONE) {
                 throw new NoSuchElementException();
             }
-            return entries[next++];
+            long address = next;
+            next = find();
+            return address;
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.engine;
 
+import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage.Entry;
@@ -287,7 +288,7 @@ final class CrashWorld implements AutoCloseable {
         for (Table table : Table.values()) {
             Map<Bytes, Bytes> entries = new TreeMap<>();
             LmdbReader.Found onDisk = reader.scan(table, KeyRange.ALL, EVERYTHING);
-            for (Entry entry : ScanMerge.page(List.of(active), table, null, KeyRange.ALL, EVERYTHING, onDisk)
+            for (Entry entry : ScanMerge.page(List.of(active), TableScan.ascending(table, KeyRange.ALL, EVERYTHING), onDisk)
                     .entries()) {
                 entries.put(entry.key(), entry.value());
             }

@@ -11,6 +11,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
@@ -35,6 +36,43 @@ class MemoryTableTest {
                 assertThat(table.range(Table.MERKLE, KeyRange.ALL)).isExhausted();
             }
         });
+    }
+
+    /** The keys of a group share a bin, which sorts its additions in steps. They come in rising, falling or random order. */
+    @Test
+    void aLargeGroupEqualsASortedMapLaw() {
+        forEachSeed(30, seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            MemoryTable table = new MemoryTable();
+            for (int generation = 0; generation < 2; generation++) {
+                NavigableMap<Bytes, TableMutation> expected = new TreeMap<>();
+                int slope = random.nextInt(3) - 1;
+                int steps = random.nextInt(1, 4 * SortedBin.MOST_RECENT);
+                for (int step = 1; step <= steps; step++) {
+                    Bytes key = keyInGroup(slope == 0 ? random.nextInt(10_000) : 5000 + slope * step);
+                    WriteBatch batch = random.nextInt(5) == 0
+                            ? new WriteBatch().andDelete(Table.ORDER, key)
+                            : WriteBatch.put(Table.ORDER, key, Bytes.utf8("v" + step));
+                    expected.put(key, batch.changes().get(0));
+                    table.apply(step, batch);
+                    if (random.nextInt(400) == 0) {
+                        checkRange(table, Table.ORDER, expected, rangeInGroup(random));
+                    }
+                }
+                table.freeze();
+                checkRange(table, Table.ORDER, expected, rangeInGroup(random));
+                checkRange(table, Table.ORDER, expected, KeyRange.ALL);
+                table.beginAgain();
+            }
+        });
+    }
+
+    private static Bytes keyInGroup(int number) {
+        return KeyRange.below("group").key(number);
+    }
+
+    private static KeyRange rangeInGroup(SplittableRandom random) {
+        return new KeyRange(keyInGroup(random.nextInt(6000)), keyInGroup(random.nextInt(4000, 10_000)));
     }
 
     private static void checkGeneration(MemoryTable table, Table of, SplittableRandom random) {
@@ -118,13 +156,21 @@ class MemoryTableTest {
             MemoryTable table, Table of, NavigableMap<Bytes, TableMutation> expected, SplittableRandom random) {
         Bytes from = random.nextInt(4) == 0 ? Bytes.EMPTY : anyKey(of, random);
         @Nullable Bytes end = random.nextInt(4) == 0 ? null : anyKey(of, random);
-        KeyRange range = new KeyRange(from, end);
+        checkRange(table, of, expected, new KeyRange(from, end));
+    }
+
+    private static void checkRange(
+            MemoryTable table, Table of, NavigableMap<Bytes, TableMutation> expected, KeyRange range) {
         List<TableMutation> found = new ArrayList<>();
         table.range(of, range).forEachRemaining(found::add);
         assertThat(found)
                 .isEqualTo(expected.values().stream()
                         .filter(change -> range.contains(change.key()))
                         .toList());
+        List<TableMutation> descending = new ArrayList<>();
+        table.descending(of, range).forEachRemaining(descending::add);
+        Collections.reverse(descending);
+        assertThat(descending).isEqualTo(found);
     }
 
     private static Bytes anyKey(Table of, SplittableRandom random) {
