@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.sdk.routing.BucketType;
+import dev.quorate.sdk.routing.Ring;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Cluster level</h2>
  *
- * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, the types level 6, watches level 7, and {@code expireTime}, {@code ensureTtl} and {@code incrementWithResult} level 8. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
+ * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, the types level 6, watches level 7, and queries, {@code expireTime}, {@code ensureTtl} and {@code incrementWithResult} level 8. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
  *
  * <h2>Threads</h2>
  *
@@ -82,7 +84,7 @@ public final class Bucket<T> {
     }
 
     /**
-     * This bucket, with a check before each get, put, delete, update and increment: the call fails with {@code WRONG_BUCKET_TYPE}, and is not sent, unless the
+     * This bucket, with a check before each get, query, put, delete, update and increment: the call fails with {@code WRONG_BUCKET_TYPE}, and is not sent, unless the
      * client knows the bucket as linearizable. Use it where another type would accept your conditions, but not check them atomically.
      */
     public Bucket<T> requiringLinearizable() {
@@ -637,7 +639,12 @@ public final class Bucket<T> {
                 true);
     }
 
-    /** Deletes each key by itself, as {@code delete(key)} does. It is not a transaction. */
+    /**
+     * Deletes each key by itself, as {@code delete(key)} does. It is not a transaction.
+     *
+     * <p>This is how the keys of a {@link Query} are deleted. So in a bucket of siblings with a separator, a key whose delete does not report
+     * {@link Report#overwrote()} is read, and what it still holds is deleted too.
+     */
     public Map<String, Outcome<T>> multiDelete(Collection<String> keys) {
         return multiDelete(keys, WriteOptions.DEFAULT);
     }
@@ -653,9 +660,34 @@ public final class Bucket<T> {
 
     private <K> Map<K, Outcome<T>> deleteAll(Collection<K> keys, Function<K, byte[]> encoding, WriteOptions options) {
         requireNonNull(options, "options");
-        return outcomes(
-                encoded("keys", keys, encoding),
-                (key, bytes, wait) -> write(bytes, null, null, options, wait),
+        List<Map.Entry<K, byte[]>> encoded = encoded("keys", keys, encoding);
+        Map<K, Outcome<T>> deleted = outcomes(
+                encoded, (key, bytes, wait) -> write(bytes, null, null, options, wait), options.timeout(), true);
+        if (holdsGroupsOfSiblings() && !options.ifAbsent() && !options.ifCurrent()) {
+            encoded.removeIf(key -> !(deleted.get(key.getKey()) instanceof Outcome.Ok<T> ok)
+                    || ok.answer().report().overwrote());
+            deleteWhatRemains(encoded, options).forEach((key, outcome) -> {
+                if (outcome instanceof Outcome.Failed<?> failed) {
+                    deleted.put(key, new Outcome.Failed<>(failed.failure()));
+                }
+            });
+        }
+        return deleted;
+    }
+
+    private boolean holdsGroupsOfSiblings() {
+        Ring ring = engine.ring();
+        Ring.BucketPlacement bucket = ring == null ? null : ring.bucket(name());
+        return bucket != null && bucket.hasSeparator() && bucket.type() == BucketType.SIBLINGS;
+    }
+
+    /** Reads each key, and deletes it with that context. The values stay bytes, so that neither a conflict nor the codec can fail. */
+    private <K> Map<K, Outcome<byte[]>> deleteWhatRemains(List<Map.Entry<K, byte[]>> keys, WriteOptions options) {
+        Bucket<byte[]> stored = new Bucket<>(engine, new ValueShape<>(name(), Codec.bytes(), Resolver.latest()));
+        ReadOptions reading = Options.readingLike(options);
+        return stored.outcomes(
+                keys,
+                (key, bytes, wait) -> stored.updated(bytes, old -> null, reading, options, Runnable::run, wait),
                 options.timeout(),
                 true);
     }
@@ -684,6 +716,41 @@ public final class Bucket<T> {
 
     public Scan<T> scan(ScanOptions options) {
         return new Scan<>(engine, shape, requireNonNull(options, "options"));
+    }
+
+    /**
+     * The keys of one partition key in the order of their sort keys; see {@link Query}. Sends nothing until the first key is asked for. The bucket needs a
+     * separator: {@code kvctl bucket create NAME --separator /}.
+     *
+     * @param prefix the partition key, the separator, and optionally the beginning of the sort key
+     */
+    public Query<T> query(String prefix) {
+        return query(prefix, QueryOptions.DEFAULT);
+    }
+
+    public Query<T> query(String prefix, QueryOptions options) {
+        return query(Utf8.encode("prefix", requireNonNull(prefix, "prefix")), options);
+    }
+
+    public Query<T> query(byte[] prefix, QueryOptions options) {
+        return new Query<>(
+                engine,
+                shape,
+                ByteString.copyFrom(requireNonNull(prefix, "prefix")),
+                requireNonNull(options, "options"));
+    }
+
+    /**
+     * All entries of a {@link Query}, over as many pages as it takes.
+     *
+     * @param options must have a limit, since the result is held in memory
+     */
+    public CompletableFuture<List<ScanEntry<T>>> queryAsync(String prefix, QueryOptions options) {
+        return query(prefix, options).collect();
+    }
+
+    public CompletableFuture<List<ScanEntry<T>>> queryAsync(byte[] prefix, QueryOptions options) {
+        return query(prefix, options).collect();
     }
 
     /** The changes of all keys; see {@link Watch}. The bucket needs a feed: {@code kvctl bucket set NAME --changes 3d}. */

@@ -6,6 +6,7 @@ import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.OwnerOrder;
@@ -236,6 +237,11 @@ abstract class Call<A> extends Exchange implements Runnable {
         return placement == null ? BucketType.SIBLINGS : placement.type();
     }
 
+    /** As of the last {@link #locate}. */
+    final boolean hasSeparator() {
+        return placement != null && placement.hasSeparator();
+    }
+
     /** Null also for a bucket that the ring lacks: a node will say so. */
     final @Nullable TypeDemand unmetDemand() {
         return demand == null || placement == null || demand.isMetBy(placement.type()) ? null : demand;
@@ -286,7 +292,7 @@ abstract class Call<A> extends Exchange implements Runnable {
             Ring.BucketPlacement placed = ring.bucket(bucket);
             if (placed != null) {
                 if (placement == null || placement.id() != placed.id()) {
-                    position = ring.keySlots().position(placed.id(), keyBytes);
+                    position = ring.position(placed, keyBytes);
                 }
                 owners = placed.owners();
             }
@@ -351,6 +357,11 @@ abstract class Call<A> extends Exchange implements Runnable {
     @Override
     protected void changed(NodeConnection from, ChangesResponse response) {
         throw new IllegalStateException("a " + kind() + " was answered as a page of changes");
+    }
+
+    @Override
+    protected void queried(NodeConnection from, QueryResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as a query");
     }
 
     final void addAttempt(QuorateException.Attempt attempt) {
@@ -459,11 +470,12 @@ abstract class Call<A> extends Exchange implements Runnable {
 
     RequestListener.Operation operation() {
         return switch (kind()) {
-            case GET -> RequestListener.Operation.GET;
+            case GET, QUERY -> RequestListener.Operation.GET;
             case PUT, INCREMENT, UPDATE_SET -> RequestListener.Operation.PUT;
             case DELETE -> RequestListener.Operation.DELETE;
             // A new constant would break the exhaustive switches in existing listeners.
-            case SCAN, CHANGES -> throw new IllegalStateException("a page is not reported to the listener");
+            case SCAN, CHANGES ->
+                throw new IllegalStateException("a page of a scan or a watch is not reported to the listener");
         };
     }
 }

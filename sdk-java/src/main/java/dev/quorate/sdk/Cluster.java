@@ -98,7 +98,7 @@ final class Cluster implements NodeConnection.Watcher {
         if (known == null || placed == null) {
             return List.of();
         }
-        long position = known.keySlots().position(placed.id(), key);
+        long position = known.position(placed, key);
         List<String> owners = new ArrayList<>();
         for (int place = 0; place < placed.owners(); place++) {
             Ring.Member owner = known.members().get(known.owner(position, place));

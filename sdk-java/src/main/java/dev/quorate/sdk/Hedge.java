@@ -5,6 +5,7 @@ import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.transport.Exchange;
 import dev.quorate.sdk.transport.Failure;
@@ -65,6 +66,11 @@ final class Hedge extends Exchange {
     @Override
     protected void changed(NodeConnection from, ChangesResponse response) {
         call.changed(from, response);
+    }
+
+    @Override
+    protected void queried(NodeConnection from, QueryResponse response) {
+        call.queried(from, response);
     }
 
     @Override

@@ -135,6 +135,21 @@ public final class MergedBucket<T> {
                 .map(entry -> Map.entry(entry.keyBytes(), view(entry.versioned().value())));
     }
 
+    /**
+     * The keys of one partition key in order, as in {@link Bucket#query}.
+     *
+     * @param options must not have {@code keysOnly}
+     */
+    public Stream<Map.Entry<String, T>> query(String prefix, QueryOptions options) {
+        return stored.query(prefix, options).stream()
+                .map(entry -> Map.entry(entry.key(), view(entry.versioned().value())));
+    }
+
+    public Stream<Map.Entry<byte[], T>> query(byte[] prefix, QueryOptions options) {
+        return stored.query(prefix, options).stream()
+                .map(entry -> Map.entry(entry.keyBytes(), view(entry.versioned().value())));
+    }
+
     /** The changes of the keys, as in {@link Bucket#watch}. An entry has the merged value, and no expiry. */
     public Watch<T> watch(WatchOptions options) {
         return stored.watch(options, entry -> view(Versioned.listed(shape, entry)));

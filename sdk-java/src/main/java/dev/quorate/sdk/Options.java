@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks and wire form of the options. What needs N, such as R above N, is the server's to refuse. */
 final class Options {
+    static final int LARGEST_PAGE = 1000;
+
     private static final Duration SHORTEST_LIFETIME = Duration.ofMillis(1);
     private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
 
@@ -15,6 +17,12 @@ final class Options {
     static void checkQuorum(String name, @Nullable Integer number) {
         if (number != null && number < 0) {
             throw new IllegalArgumentException(name + " is " + number + ", below 0");
+        }
+    }
+
+    static void checkPageSize(int keys) {
+        if (keys < 1 || keys > LARGEST_PAGE) {
+            throw new IllegalArgumentException("pageSize is " + keys + ", not 1 to " + LARGEST_PAGE);
         }
     }
 

@@ -2,7 +2,7 @@ package dev.quorate.sdk;
 
 import com.google.protobuf.MessageLite;
 
-/** Reads one page of a bucket. It has no key, so any node may answer it. */
+/** Reads one page of a scan or a change feed. It has no key, so any node may answer it. */
 abstract class PageCall<R> extends Call<R> {
     private final MessageLite request;
 

@@ -35,6 +35,7 @@ public interface RequestListener {
 
     /** What the call does. */
     enum Operation {
+        /** Also one page of a query, whose prefix is the key. */
         GET,
         /** Also an increment, or a change of a set. */
         PUT,

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scan<T> implements Iterable<ScanEntry<T>> {
     /** How the keys of the bucket are hashed. */
-    private record KeyOrder(KeySlots slots, int bucketId) {
+    private record KeyOrder(KeySlots slots, Ring.BucketPlacement bucket) {
         ScanToken.LastKey placeOf(ByteString key) {
-            long[] hash = slots.hash(bucketId, key.toByteArray());
-            return new ScanToken.LastKey(bucketId, hash[0], hash[1]);
+            long[] hash = slots.hash(bucket.id(), bucket.separator(), key.toByteArray());
+            return new ScanToken.LastKey(bucket.id(), hash[0], hash[1]);
         }
     }
 
@@ -146,7 +146,7 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
                             .formatted(resumed.bucketId(), shape.bucket(), bucket.id()),
                     null);
         }
-        return new KeyOrder(ring.keySlots(), bucket.id());
+        return new KeyOrder(ring.keySlots(), bucket);
     }
 
     /** How many of these entries, from the first on, the scan that this one resumes has given or passed. */
@@ -163,6 +163,6 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
 
     private ScanEntry<T> give(ScanResponse.Entry entry) {
         lastGiven = entry.getKey();
-        return new ScanEntry<>(entry.getKey(), options.keysOnly() ? null : Versioned.listed(shape, entry));
+        return ScanEntry.listed(shape, entry, options.keysOnly());
     }
 }

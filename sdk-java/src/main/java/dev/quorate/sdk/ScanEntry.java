@@ -3,16 +3,21 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
-/** One key that a {@link Scan} has found. Thread-safe. */
+/** One key that a {@link Scan} or a {@link Query} has found. Thread-safe. */
 public final class ScanEntry<T> {
     private final ByteString key;
     private final @Nullable Versioned<T> versioned;
 
-    ScanEntry(ByteString key, @Nullable Versioned<T> versioned) {
+    private ScanEntry(ByteString key, @Nullable Versioned<T> versioned) {
         this.key = key;
         this.versioned = versioned;
+    }
+
+    static <T> ScanEntry<T> listed(ValueShape<T> shape, ScanResponse.Entry entry, boolean keysOnly) {
+        return new ScanEntry<>(entry.getKey(), keysOnly ? null : Versioned.listed(shape, entry));
     }
 
     /** An entry for a program's tests. */
@@ -32,11 +37,11 @@ public final class ScanEntry<T> {
     /**
      * What a get would answer, without a report; it can be passed to a put or delete of the key.
      *
-     * @throws IllegalStateException in a scan of keys only
+     * @throws IllegalStateException in a scan or a query of keys only
      */
     public Versioned<T> versioned() {
         if (versioned == null) {
-            throw new IllegalStateException("a scan with keysOnly has no values; get the key '" + key() + "'");
+            throw new IllegalStateException("a scan or query with keysOnly has no values; get the key '" + key() + "'");
         }
         return versioned;
     }

@@ -15,7 +15,6 @@ public final class ScanOptions {
     public static final ScanOptions DEFAULT = new ScanOptions(ScanRequest.getDefaultInstance(), null, ScanToken.START);
 
     private static final int HASH_BYTES = 16;
-    private static final int LARGEST_PAGE = 1000;
 
     /** Without bucket and page token. */
     private final ScanRequest request;
@@ -29,7 +28,7 @@ public final class ScanOptions {
         this.start = start;
     }
 
-    /** Only keys that begin with it. Nodes still read the whole bucket. */
+    /** Only keys that begin with it. Nodes still read the whole bucket, unless the prefix contains the bucket's separator. */
     public ScanOptions withPrefix(String prefix) {
         return withPrefix(Utf8.encode("prefix", requireNonNull(prefix, "prefix")));
     }
@@ -75,9 +74,7 @@ public final class ScanOptions {
 
     /** The most keys that one request brings, 1 to 1000, which is the default. A page also ends after 1 MiB. */
     public ScanOptions withPageSize(int keys) {
-        if (keys < 1 || keys > LARGEST_PAGE) {
-            throw new IllegalArgumentException("pageSize is " + keys + ", not 1 to " + LARGEST_PAGE);
-        }
+        Options.checkPageSize(keys);
         return with(request.toBuilder().setPageSize(keys));
     }
 
@@ -109,7 +106,11 @@ public final class ScanOptions {
     }
 
     ScanRequest request(String bucket, ByteString pageToken) {
-        return request.toBuilder().setBucket(bucket).setPageToken(pageToken).build();
+        return request.toBuilder()
+                .setBucket(bucket)
+                .setPageToken(pageToken)
+                .setKnowsGroups(true)
+                .build();
     }
 
     boolean keysOnly() {

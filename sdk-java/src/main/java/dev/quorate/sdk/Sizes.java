@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.sdk.QuorateException.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,13 @@ final class Sizes {
 
     static void checkKey(byte[] key) {
         check("key", key.length, KEY_BYTES, Reason.KEY_TOO_LARGE);
+    }
+
+    static void checkQuery(QueryRequest query) {
+        check("prefix", query.getPrefix().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
+        check("start", query.getStart().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
+        check("end", query.getEnd().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
+        check("key in after", query.getAfter().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
     }
 
     static void checkWrite(byte[] key, int valueBytes, @Nullable Context context) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What becomes of a call that waits at a node. After 10 ms a quiet node is pinged. If the node is late or asks for no keys, an unsent call moves, and a sent one
- * is hedged where that is safe. After the attempt timeout, a get is hedged at any node, and another call that may be repeated anywhere gives its attempt up.
+ * is hedged where that is safe. After the attempt timeout, a get or a query is hedged at any node, and another call that may be repeated anywhere gives its attempt up.
  * So does a hedge at a node that is late or asks for no keys. Confined to the client's loop.
  */
 final class SlowAttempts {
@@ -41,8 +41,8 @@ final class SlowAttempts {
             return;
         }
         Hedge hedge = call.hedge;
-        // A page takes long at a healthy node too, and a watch of a quiet bucket would ping for ever.
-        if (overdue || !call.kind().isPage()) {
+        // A page of a scan takes long at a healthy node too, and a watch of a quiet bucket would ping for ever.
+        if (overdue || !call.kind().takesLong()) {
             if (hedge != null) {
                 waits(hedge, hedge.node, hedge.startNanos, nowNanos);
             }
@@ -125,7 +125,7 @@ final class SlowAttempts {
     /** A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas. */
     private boolean hedgesOverdueRead(Call<?> call, Node node, long nowNanos) {
         if (call.isWrite()
-                || call.kind().isPage()
+                || call.kind().takesLong()
                 || !call.wasSent()
                 || !call.mayBeHedged()
                 || call.hedgeSpent

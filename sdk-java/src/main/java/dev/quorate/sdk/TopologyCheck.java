@@ -17,6 +17,7 @@ final class TopologyCheck {
     static final int TYPES_LEVEL = 6;
     static final int CHANGES_LEVEL = 7;
     static final int EXACT_EXPIRY_LEVEL = 8;
+    static final int QUERY_LEVEL = 8;
 
     private final RingFetcher fetcher;
     private final Consumer<Call<?>> dispatch;

@@ -101,6 +101,7 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
                     .setLastHash(filters.getLastHash())
                     .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_QUORUM))
                     .setPageToken(token)
+                    .setKnowsGroups(true)
                     .build();
             ScanCall call = new ScanCall(engine, scan, false, nowNanos, deadlineNanos);
             engine.submit(call, scan.getSerializedSize(), mayBlock);

@@ -147,7 +147,8 @@ class EventLoopsTest {
     }
 
     private int loopOf(String key) {
-        long position = new KeySlots(cluster.hashSeed).position(1, key.getBytes(StandardCharsets.UTF_8));
+        long position =
+                new KeySlots(cluster.hashSeed).position(1, KeySlots.NO_SEPARATOR, key.getBytes(StandardCharsets.UTF_8));
         return KeySlots.slot(position, 10) * LOOPS / 1024;
     }
 }

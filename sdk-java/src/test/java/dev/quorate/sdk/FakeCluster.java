@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -57,6 +58,9 @@ final class FakeCluster implements AutoCloseable {
 
     /** The ids of the buckets besides {@code default}. */
     final Map<String, Integer> buckets = new ConcurrentHashMap<>();
+
+    /** The names of the buckets that have the separator {@code /}. */
+    final Set<String> grouped = ConcurrentHashMap.newKeySet();
 
     FakeCluster(int size) {
         this(size, "cluster-a");
@@ -128,9 +132,13 @@ final class FakeCluster implements AutoCloseable {
         return buckets.getOrDefault(bucket, 1);
     }
 
+    long[] hash(String bucket, ByteString key) {
+        int separator = grouped.contains(bucket) ? '/' : KeySlots.NO_SEPARATOR;
+        return new KeySlots(hashSeed).hash(bucketId(bucket), separator, key.toByteArray());
+    }
+
     FakeNode owner(String bucket, String key) {
-        long position = new KeySlots(hashSeed)
-                .position(bucketId(bucket), key.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        long position = hash(bucket, ByteString.copyFromUtf8(key))[0];
         return nodes.get(ownerIndex(KeySlots.slot(position, LOG2_SLOTS), 0));
     }
 
@@ -153,8 +161,11 @@ final class FakeCluster implements AutoCloseable {
                         .setN(bucketReplicas)
                         .setR(2)
                         .setW(2));
-        buckets.forEach((name, id) ->
-                topology.addBucketsBuilder().setName(name).setId(id).setN(bucketReplicas));
+        buckets.forEach((name, id) -> topology.addBucketsBuilder()
+                .setName(name)
+                .setId(id)
+                .setN(bucketReplicas)
+                .setSeparator(ByteString.copyFromUtf8(grouped.contains(name) ? "/" : "")));
         for (FakeNode node : nodes) {
             topology.addNodes(Topology.Node.newBuilder()
                     .setId(node.id)

@@ -18,6 +18,8 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -25,7 +27,6 @@ import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
-import dev.quorate.sdk.routing.KeySlots;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -108,6 +109,7 @@ final class FakeNode {
     final Collection<Received> received = new ConcurrentLinkedQueue<>();
     final Collection<PipelineRequest.Operation> operations = new ConcurrentLinkedQueue<>();
     final Collection<ScanRequest> scans = new ConcurrentLinkedQueue<>();
+    final Collection<QueryRequest> queries = new ConcurrentLinkedQueue<>();
     final AtomicInteger messages = new AtomicInteger();
     final AtomicInteger largestMessage = new AtomicInteger();
     final AtomicInteger topologiesAsked = new AtomicInteger();
@@ -118,6 +120,9 @@ final class FakeNode {
 
     /** Another id, as when a proxy passes a new stream to another node; null for its own. */
     volatile String greetsAsNode;
+
+    /** False as in release 1.0.0. */
+    volatile boolean knowsQueries = true;
 
     volatile boolean greets = true;
     volatile CompletableFuture<?> greetsAfter = CompletableFuture.completedFuture(null);
@@ -556,8 +561,7 @@ final class FakeNode {
     private ScanResponse page(ScanRequest request) {
         TreeMap<String, FakeStore.ObjectKey> byHash = new TreeMap<>();
         for (FakeStore.ObjectKey key : store.keys(request.getBucket())) {
-            long[] hash = new KeySlots(cluster.hashSeed)
-                    .hash(cluster.bucketId(key.bucket()), key.key().toByteArray());
+            long[] hash = cluster.hash(key.bucket(), key.key());
             byHash.put("%016x%016x".formatted(hash[0], hash[1]), key);
         }
         String first = HexFormat.of().formatHex(request.getFirstHash().toByteArray());
@@ -705,6 +709,23 @@ final class FakeNode {
                 response.onError(StatusProto.toStatusException(refusal.status()));
             } else if (!(chosen instanceof Reaction.Silence)) {
                 response.onNext(page(request));
+                response.onCompleted();
+            }
+        }
+
+        @Override
+        public void query(QueryRequest request, StreamObserver<QueryResponse> response) {
+            if (!knowsQueries) {
+                super.query(request, response);
+                return;
+            }
+            queries.add(request);
+            Reaction chosen = reaction.apply(new Received(
+                    "query", request.getAfter().toStringUtf8(), ByteString.EMPTY, ByteString.EMPTY, 0, false));
+            if (chosen instanceof Reaction.Refuse refusal) {
+                response.onError(StatusProto.toStatusException(refusal.status()));
+            } else if (!(chosen instanceof Reaction.Silence)) {
+                response.onNext(store.page(request));
                 response.onCompleted();
             }
         }

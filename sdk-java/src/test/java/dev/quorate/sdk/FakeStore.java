@@ -1,10 +1,13 @@
 package dev.quorate.sdk;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +74,30 @@ final class FakeStore {
         return objects.keySet().stream()
                 .filter(key -> key.bucket().equals(bucket) && hasValue(key))
                 .toList();
+    }
+
+    /** Counts deleted keys towards the limit, so that pages may be empty. It ignores the start and the end. */
+    synchronized QueryResponse page(QueryRequest request) {
+        Comparator<ByteString> ascending = ByteString.unsignedLexicographicalComparator();
+        Comparator<ByteString> order = request.getReverse() ? ascending.reversed() : ascending;
+        List<ObjectKey> covered = objects.keySet().stream()
+                .filter(key ->
+                        key.bucket().equals(request.getBucket()) && key.key().startsWith(request.getPrefix()))
+                .filter(key -> request.getAfter().isEmpty() || order.compare(key.key(), request.getAfter()) > 0)
+                .sorted(Comparator.comparing(ObjectKey::key, order))
+                .limit(request.getLimit())
+                .toList();
+        QueryResponse.Builder page = QueryResponse.newBuilder();
+        covered.stream()
+                .filter(this::hasValue)
+                .forEach(key -> page.addEntriesBuilder()
+                        .setKey(key.key())
+                        .addAllSiblings(siblings(key))
+                        .setContext(read(key).context()));
+        if (covered.size() == request.getLimit()) {
+            page.setResumeAfter(covered.get(covered.size() - 1).key());
+        }
+        return page.build();
     }
 
     synchronized Read read(ObjectKey key) {

@@ -58,6 +58,7 @@ class NullArgumentsTest {
                         ReadOptions.DEFAULT,
                         WriteOptions.DEFAULT,
                         ScanOptions.DEFAULT,
+                        QueryOptions.DEFAULT.withLimit(1),
                         ScanToken.START,
                         WatchOptions.DEFAULT,
                         LeaseOptions.DEFAULT,

@@ -9,9 +9,17 @@ import java.util.Arrays;
  * Where a key lies on the ring: SipHash-2-4-128 under the cluster's seed over the bucket id (four bytes, big-endian) and the key; the
  * first eight bytes of the result, big-endian, shifted right by {@code 64 - log2Slots}, are the slot. The hash is keyed so that users who
  * choose keys cannot choose slots. A client that computes it differently still works, at the cost of one hop per operation.
+ *
+ * <p>In a bucket with a separator, the first four bytes come from the hash of the key up to and including its first separator. So all keys
+ * with one partition key share their slot.
  */
 public final class KeySlots {
     public static final int SEED_LENGTH = 16;
+
+    /** The separator of a bucket that has none. */
+    public static final int NO_SEPARATOR = -1;
+
+    private static final long GROUP_BITS = 0xFFFF_FFFF_0000_0000L;
 
     private static final VarHandle LITTLE_ENDIAN =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -33,18 +41,33 @@ public final class KeySlots {
     }
 
     /** The high half of the hash: it alone decides the slot, for every size of the table. */
-    public long position(int bucketId, byte[] key) {
-        return hash(bucketId, key)[0];
+    public long position(int bucketId, int separator, byte[] key) {
+        return hash(bucketId, separator, key)[0];
     }
 
-    /** All 16 bytes as two big-endian longs. */
-    public long[] hash(int bucketId, byte[] key) {
-        byte[] data = new byte[Math.addExact(4, key.length)];
+    /**
+     * All 16 bytes as two big-endian longs. A key that lacks the separator is hashed whole; nodes refuse it.
+     *
+     * @param separator an unsigned byte, or {@link #NO_SEPARATOR}
+     */
+    public long[] hash(int bucketId, int separator, byte[] key) {
+        long[] hash = sipHash(bucketId, key, key.length);
+        for (int i = 0; separator != NO_SEPARATOR && i < key.length; i++) {
+            if (Byte.toUnsignedInt(key[i]) == separator) {
+                hash[0] = (sipHash(bucketId, key, i + 1)[0] & GROUP_BITS) | (hash[0] & ~GROUP_BITS);
+                break;
+            }
+        }
+        return hash;
+    }
+
+    private long[] sipHash(int bucketId, byte[] key, int length) {
+        byte[] data = new byte[Math.addExact(4, length)];
         data[0] = (byte) (bucketId >>> 24);
         data[1] = (byte) (bucketId >>> 16);
         data[2] = (byte) (bucketId >>> 8);
         data[3] = (byte) bucketId;
-        System.arraycopy(key, 0, data, 4, key.length);
+        System.arraycopy(key, 0, data, 4, length);
         Rounds rounds = new Rounds(k0, k1);
         int whole = data.length & ~7;
         for (int offset = 0; offset < whole; offset += 8) {

@@ -50,10 +50,11 @@ public record Ring(
      * What the ring knows of a bucket.
      *
      * @param owners how many of a row, from its first on, own a key of this bucket
+     * @param separator the unsigned byte that ends a partition key, or {@link KeySlots#NO_SEPARATOR}
      */
-    public record BucketPlacement(int id, int owners, BucketType type) {
-        public BucketPlacement(int id, int owners) {
-            this(id, owners, BucketType.SIBLINGS);
+    public record BucketPlacement(int id, int owners, BucketType type, int separator) {
+        public boolean hasSeparator() {
+            return separator != KeySlots.NO_SEPARATOR;
         }
     }
 
@@ -65,6 +66,11 @@ public record Ring(
     /** Null when the ring has no such bucket: any node will then say so. */
     public @Nullable BucketPlacement bucket(String name) {
         return buckets.get(name);
+    }
+
+    /** Where a key of the bucket lies on the ring. */
+    public long position(BucketPlacement bucket, byte[] key) {
+        return keySlots.position(bucket.id(), bucket.separator(), key);
     }
 
     /** The member at a place of the row of a position. */

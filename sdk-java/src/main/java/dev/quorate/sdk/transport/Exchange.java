@@ -6,6 +6,7 @@ import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,16 @@ public abstract class Exchange {
         SCAN,
         INCREMENT,
         UPDATE_SET,
-        CHANGES;
+        CHANGES,
+        QUERY;
 
         /** A page is always a call of its own: the pipeline has no such operation. */
         public boolean isPage() {
+            return this == QUERY || takesLong();
+        }
+
+        /** Whether a healthy node usually needs far longer for it than for a get. */
+        public boolean takesLong() {
             return this == SCAN || this == CHANGES;
         }
     }
@@ -71,6 +78,8 @@ public abstract class Exchange {
     protected abstract void scanned(NodeConnection from, ScanResponse response);
 
     protected abstract void changed(NodeConnection from, ChangesResponse response);
+
+    protected abstract void queried(NodeConnection from, QueryResponse response);
 
     protected void incremented(NodeConnection from, IncrementResponse response) {
         throw new IllegalStateException("a " + kind() + " was answered as an increment");

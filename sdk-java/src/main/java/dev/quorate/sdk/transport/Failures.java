@@ -21,6 +21,10 @@ final class Failures {
 
     private static final String STOPS = "NODE_DRAINING";
 
+    /** The node has greeted, so it does offer the service. */
+    private static final String UNKNOWN_CALL =
+            "the node does not know this call, because it runs an earlier release. Restart all nodes with the new release, then run 'kvctl cluster upgrade'";
+
     private Failures() {}
 
     /** An error that a node answered, with its details. */
@@ -128,7 +132,7 @@ final class Failures {
                         Failure.Kind.ANSWERED,
                         new Failure.Target(node, address, boot),
                         reasonOf(status.getCode()),
-                        explain(status),
+                        status.getCode() == Status.Code.UNIMPLEMENTED ? UNKNOWN_CALL : explain(status),
                         Map.of(),
                         0,
                         status.getCause());

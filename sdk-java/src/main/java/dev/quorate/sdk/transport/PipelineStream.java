@@ -133,7 +133,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case DELETE -> operation.setDelete((DeleteRequest) request);
             case INCREMENT -> operation.setIncrement((IncrementRequest) request);
             case UPDATE_SET -> operation.setUpdateSet((UpdateSetRequest) request);
-            case SCAN, CHANGES -> throw new IllegalStateException("a page is no operation of a pipeline");
+            case SCAN, CHANGES, QUERY -> throw new IllegalStateException("a page is no operation of a pipeline");
         }
         next.addOperations(operation);
         return batchBytes >= BATCH_BYTES || next.getOperationsCount() >= BATCH_OPERATIONS;

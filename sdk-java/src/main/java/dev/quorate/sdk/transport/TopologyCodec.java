@@ -21,7 +21,10 @@ final class TopologyCodec {
         for (Topology.Bucket bucket : topology.getBucketsList()) {
             // A cluster with fewer hosts than the bucket wants replicas has rows as wide as it can.
             int owners = Math.min(bucket.getN(), topology.getRowWidth());
-            buckets.put(bucket.getName(), new Ring.BucketPlacement(bucket.getId(), owners, typeOf(bucket)));
+            int separator = bucket.getSeparator().isEmpty()
+                    ? KeySlots.NO_SEPARATOR
+                    : Byte.toUnsignedInt(bucket.getSeparator().byteAt(0));
+            buckets.put(bucket.getName(), new Ring.BucketPlacement(bucket.getId(), owners, typeOf(bucket), separator));
         }
         return new Ring(
                 topology.getClusterId(),

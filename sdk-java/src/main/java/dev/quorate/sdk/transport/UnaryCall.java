@@ -11,6 +11,8 @@ import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
@@ -24,7 +26,7 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one operation as a unary gRPC call: each page of a scan or a feed, and every operation if the client does not pipeline. */
+/** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, and every operation if the client does not pipeline. */
 final class UnaryCall {
     private final NodeConnection connection;
     private final Dispatcher dispatcher;
@@ -52,6 +54,7 @@ final class UnaryCall {
             case CHANGES ->
                 start(channel, KvServiceGrpc.getChangesMethod(), (ChangesRequest) exchange.request(), nowNanos);
             case SCAN -> start(channel, KvServiceGrpc.getScanMethod(), (ScanRequest) exchange.request(), nowNanos);
+            case QUERY -> start(channel, KvServiceGrpc.getQueryMethod(), (QueryRequest) exchange.request(), nowNanos);
         }
     }
 
@@ -113,6 +116,7 @@ final class UnaryCall {
             case UPDATE_SET -> exchange.setUpdated(connection, (UpdateSetResponse) response);
             case CHANGES -> exchange.changed(connection, (ChangesResponse) response);
             case SCAN -> exchange.scanned(connection, (ScanResponse) response);
+            case QUERY -> exchange.queried(connection, (QueryResponse) response);
         }
     }
 }

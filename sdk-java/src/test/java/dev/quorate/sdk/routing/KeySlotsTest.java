@@ -1,5 +1,6 @@
 package dev.quorate.sdk.routing;
 
+import static dev.quorate.sdk.routing.KeySlots.NO_SEPARATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ class KeySlotsTest {
     /** Entry 4 of the reference implementation's table of 128-bit results: the message is 00 01 02 03. */
     @Test
     void agreesWithTheReferenceImplementation() {
-        long[] hash = new KeySlots(REFERENCE_KEY).hash(0x00010203, new byte[0]);
+        long[] hash = new KeySlots(REFERENCE_KEY).hash(0x00010203, NO_SEPARATOR, new byte[0]);
 
         assertThat(HexFormat.of().toHexDigits(hash[0])).isEqualTo("f88164c12d9c8faf");
         assertThat(HexFormat.of().toHexDigits(hash[1])).isEqualTo("7d0f6e7c7bcd5579");
@@ -32,7 +33,7 @@ class KeySlotsTest {
             String[] fields = line.split(",", 7);
             KeySlots slots = new KeySlots(HexFormat.of().parseHex(fields[0]));
 
-            long[] hash = slots.hash(Integer.parseUnsignedInt(fields[1]), key(fields[2]));
+            long[] hash = slots.hash(Integer.parseUnsignedInt(fields[1]), NO_SEPARATOR, key(fields[2]));
 
             assertThat(HexFormat.of().toHexDigits(hash[0]) + HexFormat.of().toHexDigits(hash[1]))
                     .as(line)
@@ -64,8 +65,10 @@ class KeySlotsTest {
     void bucketsAndKeysDoNotRunTogether() {
         KeySlots slots = new KeySlots(REFERENCE_KEY);
 
-        assertThat(slots.position(1, new byte[] {2})).isNotEqualTo(slots.position(2, new byte[] {1}));
-        assertThat(slots.position(1, new byte[8])).isNotEqualTo(slots.position(1, new byte[9]));
+        assertThat(slots.position(1, NO_SEPARATOR, new byte[] {2}))
+                .isNotEqualTo(slots.position(2, NO_SEPARATOR, new byte[] {1}));
+        assertThat(slots.position(1, NO_SEPARATOR, new byte[8]))
+                .isNotEqualTo(slots.position(1, NO_SEPARATOR, new byte[9]));
     }
 
     @Test

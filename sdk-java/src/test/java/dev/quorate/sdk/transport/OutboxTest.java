@@ -8,6 +8,7 @@ import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +108,9 @@ class OutboxTest {
 
             @Override
             protected void scanned(NodeConnection from, ScanResponse response) {}
+
+            @Override
+            protected void queried(NodeConnection from, QueryResponse response) {}
 
             @Override
             protected void changed(NodeConnection from, ChangesResponse response) {}

@@ -1,0 +1,148 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one partition key, in the order of their sort keys as unsigned bytes. A key that a strict get would find throughout the query
+ * is given exactly once. A query is no snapshot: it may show a later write and lack an earlier one, if both happen while it runs.
+ *
+ * <p>A query is a cursor for one thread: all its iterators share one position. It holds one page, and {@code hasNext()} blocks while it
+ * reads the next from an owner, with the retries of a get. If that throws a {@link QuorateException}, the position stays, so you can iterate
+ * again. Any client continues a query by passing its last key to {@link QueryOptions#withAfter}. Nodes keep no state for a query, so there
+ * is nothing to close.
+ */
+public final class Query<T> implements Iterable<ScanEntry<T>> {
+    private final Engine engine;
+    private final Waiting waiting;
+    private final ValueShape<T> shape;
+    private final ByteString prefix;
+    private final QueryOptions options;
+
+    private Iterator<ScanResponse.Entry> page = Collections.emptyIterator();
+
+    /** How many keys the limit leaves to later pages. */
+    private long wanted;
+
+    /** The key behind which the next page begins; empty for the start of the range, and null after the last page. */
+    private @Nullable ByteString after;
+
+    Query(Engine engine, ValueShape<T> shape, ByteString prefix, QueryOptions options) {
+        this.engine = engine;
+        this.waiting = new Waiting(engine);
+        this.shape = shape;
+        this.prefix = prefix;
+        this.options = options;
+        this.wanted = options.limit();
+        this.after = options.after();
+    }
+
+    /** Continues at the position of this query. */
+    @Override
+    public Iterator<ScanEntry<T>> iterator() {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return advance();
+            }
+
+            @Override
+            public ScanEntry<T> next() {
+                if (!advance()) {
+                    throw new NoSuchElementException("the query of bucket '" + shape.bucket() + "' is complete");
+                }
+                return give(page.next());
+            }
+        };
+    }
+
+    @Override
+    public Spliterator<ScanEntry<T>> spliterator() {
+        return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED | Spliterator.NONNULL);
+    }
+
+    /** As {@link #iterator()}; lazy and sequential. */
+    public Stream<ScanEntry<T>> stream() {
+        return StreamSupport.stream(spliterator(), false);
+    }
+
+    /** Reads all pages without blocking. From here on, the query belongs to the client's loop. */
+    CompletableFuture<List<ScanEntry<T>>> collect() {
+        if (wanted == QueryOptions.NO_LIMIT) {
+            throw new IllegalArgumentException(
+                    "options has no limit, but queryAsync holds all entries in memory; use withLimit, or iterate over query");
+        }
+        CallFuture<List<ScanEntry<T>>> result = new CallFuture<>(engine);
+        collectInto(new ArrayList<>(), result);
+        return result;
+    }
+
+    private void collectInto(List<ScanEntry<T>> entries, CompletableFuture<List<ScanEntry<T>>> result) {
+        page.forEachRemaining(entry -> entries.add(give(entry)));
+        if (after == null || result.isDone()) { // The program may have cancelled it.
+            result.complete(Collections.unmodifiableList(entries));
+            return;
+        }
+        var unused = read(after, false).whenComplete((response, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+                return;
+            }
+            try {
+                turnTo(response);
+                collectInto(entries, result);
+            } catch (RuntimeException thrown) {
+                result.completeExceptionally(thrown);
+            }
+        });
+    }
+
+    /** Reads pages until one has an entry; false at the end. A page that covers only deleted keys is empty, and is not the end. */
+    private boolean advance() {
+        while (!page.hasNext()) {
+            if (after == null) {
+                return false;
+            }
+            waiting.refuseLoopThread();
+            turnTo(waiting.await(read(after, true), options.timeout(), false));
+        }
+        return true;
+    }
+
+    private CompletableFuture<QueryResponse> read(ByteString behind, boolean mayBlock) {
+        QueryRequest request = options.request(shape.bucket(), prefix, behind, wanted);
+        try {
+            Sizes.checkQuery(request);
+        } catch (QuorateException tooLarge) {
+            return CompletableFuture.failedFuture(tooLarge);
+        }
+        long nowNanos = System.nanoTime();
+        QueryCall call = new QueryCall(engine, request, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
+        call.demand = shape.demand();
+        engine.submit(call, request.getSerializedSize(), mayBlock);
+        return call.result;
+    }
+
+    private void turnTo(QueryResponse response) {
+        page = response.getEntriesList().iterator();
+        wanted -= response.getEntriesCount();
+        after = wanted <= 0 || response.getResumeAfter().isEmpty() ? null : response.getResumeAfter();
+    }
+
+    private ScanEntry<T> give(ScanResponse.Entry entry) {
+        return ScanEntry.listed(shape, entry, options.keysOnly());
+    }
+}

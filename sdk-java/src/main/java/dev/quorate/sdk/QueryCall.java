@@ -1,0 +1,64 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.MessageLite;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
+import dev.quorate.sdk.transport.NodeConnection;
+
+/** One page of a query. Its prefix takes the place of a key, so it goes to an owner of the group, and is retried and hedged like a get. */
+final class QueryCall extends Call<QueryResponse> {
+    private final QueryRequest request;
+
+    QueryCall(Engine engine, QueryRequest request, long startNanos, long deadlineNanos) {
+        super(engine, request.getBucket(), request.getPrefix().toByteArray(), false, startNanos, deadlineNanos);
+        this.request = request;
+    }
+
+    @Override
+    public RequestKind kind() {
+        return RequestKind.QUERY;
+    }
+
+    @Override
+    boolean isWrite() {
+        return false;
+    }
+
+    @Override
+    boolean allowsDuplicates() {
+        return true;
+    }
+
+    @Override
+    boolean isLocalQuorum() {
+        return request.getOptions().getConsistency() == Consistency.CONSISTENCY_LOCAL_QUORUM
+                && !request.getOptions().hasR();
+    }
+
+    /** If the ring shows no separator, the bucket was probably created since. */
+    @Override
+    boolean needsPresentTopology() {
+        return !hasSeparator() || super.needsPresentTopology();
+    }
+
+    @Override
+    String feature() {
+        return "query";
+    }
+
+    @Override
+    int featureLevel() {
+        return TopologyCheck.QUERY_LEVEL;
+    }
+
+    @Override
+    protected MessageLite request() {
+        return request;
+    }
+
+    @Override
+    protected void queried(NodeConnection from, QueryResponse response) {
+        engine.succeed(this, response);
+    }
+}

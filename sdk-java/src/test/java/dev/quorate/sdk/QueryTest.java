@@ -1,0 +1,276 @@
+package dev.quorate.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.google.rpc.Code;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.sdk.FakeNode.Reaction;
+import dev.quorate.sdk.QuorateException.Reason;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class QueryTest {
+    private static final List<String> KEYS =
+            IntStream.range(0, 10).mapToObj(i -> "chat/" + i).toList();
+    private static final QueryOptions SMALL_PAGES = QueryOptions.DEFAULT.withPageSize(3);
+
+    private FakeCluster cluster;
+    private QuorateClient client;
+    private Bucket<String> bucket;
+
+    @BeforeEach
+    void start() {
+        cluster = new FakeCluster(3);
+        cluster.level = 8;
+        cluster.buckets.put("messages", 2);
+        cluster.grouped.add("messages");
+        client = cluster.client();
+        bucket = client.bucket("messages", Codec.utf8());
+        bucket.multiPut(KEYS.stream().collect(Collectors.toMap(key -> key, key -> "value of " + key)));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        cluster.close();
+    }
+
+    private static List<String> keys(Iterable<? extends ScanEntry<?>> entries) {
+        List<String> keys = new ArrayList<>();
+        entries.forEach(entry -> keys.add(entry.key()));
+        return keys;
+    }
+
+    private List<QueryRequest> requests() {
+        return cluster.nodes.stream().flatMap(node -> node.queries.stream()).toList();
+    }
+
+    @Test
+    void readsAPageOnlyWhenItIsNeededAndNoMoreKeysThanTheLimitLeaves() {
+        Iterator<ScanEntry<String>> entries =
+                bucket.query("chat/", SMALL_PAGES.withLimit(4)).iterator();
+        assertThat(requests()).isEmpty();
+        IntStream.range(0, 3)
+                .forEach(i -> assertThat(entries.next().versioned().value()).isEqualTo("value of chat/" + i));
+        assertThat(requests()).hasSize(1);
+
+        assertThat(entries.next().key()).isEqualTo("chat/3");
+        assertThat(entries.hasNext()).isFalse();
+        assertThat(requests()).extracting(QueryRequest::getLimit).containsExactlyInAnyOrder(3, 1);
+    }
+
+    @Test
+    void goesOnAfterEmptyPagesWithAndWithoutBlocking() {
+        bucket.multiDelete(KEYS.subList(1, 9));
+        QueryOptions backwards = SMALL_PAGES.withReverse(true).withLimit(5);
+
+        assertThat(keys(bucket.query("chat/", backwards))).containsExactly("chat/9", "chat/0");
+        assertThat(keys(bucket.queryAsync("chat/", backwards).join())).containsExactly("chat/9", "chat/0");
+    }
+
+    @Test
+    void sendsItsOptions() {
+        QueryOptions options = QueryOptions.DEFAULT
+                .withStart("chat/2")
+                .withEnd("chat/x")
+                .withAfter("chat/8")
+                .withKeysOnly(true)
+                .withConsistency(Consistency.LOCAL_QUORUM)
+                .withR(1);
+
+        assertThat(bucket.query("chat/", options).stream().toList())
+                .singleElement()
+                .satisfies(entry -> assertThatThrownBy(entry::versioned).hasMessageContaining("keysOnly"));
+        assertThat(requests()).singleElement().satisfies(request -> {
+            assertThat(List.of(request.getStart(), request.getEnd(), request.getAfter()))
+                    .map(ByteString::toStringUtf8)
+                    .containsExactly("chat/2", "chat/x", "chat/8");
+            assertThat(request.getKeysOnly()).isTrue();
+            assertThat(request.getOptions().getR()).isEqualTo(1);
+            assertThat(request.getOptions().getConsistency().name()).isEqualTo("CONSISTENCY_LOCAL_QUORUM");
+        });
+    }
+
+    @Test
+    void keysAndQueriesGoToTheOwnerOfTheGroupOnceABucketIsCreatedAgainWithASeparator() {
+        cluster.bucketReplicas = 1;
+        Bucket<String> later = client.bucket("later", Codec.utf8());
+        cluster.buckets.put("later", 3);
+        later.put("chat/1", "v");
+        cluster.buckets.put("later", 4);
+        cluster.grouped.add("later");
+        cluster.changeRing();
+
+        await().untilAsserted(() -> {
+            for (int group = 0; group < 10; group++) {
+                FakeNode owner = cluster.owner("later", group + "/");
+                assertThat(later.get(group + "/any/key").report().coordinator()).isEqualTo(owner.id);
+                int before = owner.queries.size();
+                assertThat(keys(later.query(group + "/any"))).isEmpty();
+                assertThat(owner.queries).hasSize(before + 1);
+            }
+        });
+    }
+
+    @Test
+    void theFirstQueryOfABucketThatTheClientDoesNotKnowGoesToTheOwner() {
+        cluster.bucketReplicas = 1;
+        for (int id = 3; id < 9; id++) {
+            String name = "new" + id;
+            cluster.grouped.add(name);
+            cluster.buckets.put(name, id);
+            cluster.epoch++;
+
+            assertThat(keys(client.bucket(name).query("chat/"))).isEmpty();
+            assertThat(cluster.owner(name, "chat/").queries)
+                    .anyMatch(request -> request.getBucket().equals(name));
+        }
+    }
+
+    @Test
+    void deletingManyKeysLeavesNoneWhereAPlainDeleteReplacesOnlyTheClientsOwnWrite() {
+        cluster.plainWrites = false;
+        try (QuorateClient other = cluster.client()) {
+            other.bucket("messages", Codec.utf8()).multiPut(Map.of("chat/3", "of another client"));
+        }
+
+        assertThat(bucket.multiDelete(keys(bucket.query("chat/"))).values())
+                .hasSize(10)
+                .allMatch(Outcome::isOk);
+        assertThat(keys(bucket.query("chat/"))).isEmpty();
+    }
+
+    @Test
+    void asksAnotherOwnerForAPageThatOneRefusesOrDoesNotAnswer() {
+        AtomicInteger pages = new AtomicInteger();
+        cluster.nodes.forEach(node -> node.reaction = request -> switch (pages.incrementAndGet()) {
+            case 2 -> FakeNode.refuse(Code.UNAVAILABLE, "QUORUM_NOT_MET");
+            case 4 -> new Reaction.Silence();
+            default -> new Reaction.Serve();
+        });
+        try (QuorateClient impatient =
+                cluster.builder().attemptTimeout(Duration.ofMillis(50)).build()) {
+            assertThat(keys(impatient.bucket("messages").query("chat/", SMALL_PAGES)))
+                    .isEqualTo(KEYS);
+        }
+    }
+
+    @Test
+    void isHedgedAtAnotherOwnerAsSoonAsItsNodeIsLate() {
+        cluster.nodes.forEach(node -> node.offersPings = true);
+        AtomicInteger pages = new AtomicInteger();
+        try (QuorateClient patient =
+                cluster.builder().attemptTimeout(Duration.ofSeconds(30)).build()) {
+            Bucket<byte[]> messages = patient.bucket("messages");
+            messages.get("chat/0");
+            await().until(() -> cluster.nodes.stream().allMatch(node -> node.openStreams() == 2));
+            cluster.nodes.forEach(node -> node.reaction = request -> {
+                if (pages.incrementAndGet() > 1) {
+                    return new Reaction.Serve();
+                }
+                node.withholdPongs();
+                return new Reaction.Silence();
+            });
+
+            assertThat(keys(messages.query("chat/"))).isEqualTo(KEYS);
+        }
+    }
+
+    @Test
+    void keepsItsPositionWhenAPageFails() {
+        AtomicInteger pages = new AtomicInteger();
+        cluster.nodes.forEach(node -> node.reaction = request ->
+                pages.incrementAndGet() == 2 ? FakeNode.refuse(Code.INTERNAL, "INTERNAL") : new Reaction.Serve());
+        Query<String> query = bucket.query("chat/", SMALL_PAGES.withLimit(7));
+        List<String> found = new ArrayList<>();
+
+        assertThatThrownBy(() -> query.forEach(entry -> found.add(entry.key()))).hasMessageContaining("INTERNAL");
+        query.forEach(entry -> found.add(entry.key()));
+
+        assertThat(found).isEqualTo(KEYS.subList(0, 7));
+    }
+
+    @Test
+    void theListenerHearsEachPageAsAGetOfThePrefix() {
+        List<RequestListener.Request> heard = new CopyOnWriteArrayList<>();
+        RequestListener listener = new RequestListener() {
+            @Override
+            public void completed(Request request, Duration latency, int attempts, @Nullable QuorateException failure) {
+                heard.add(request);
+            }
+        };
+        try (QuorateClient observed = cluster.builder().listener(listener).build()) {
+            assertThat(keys(observed.bucket("messages").query("chat/", SMALL_PAGES)))
+                    .isEqualTo(KEYS);
+        }
+        assertThat(heard)
+                .hasSize(4)
+                .containsOnly(new RequestListener.Request(RequestListener.Operation.GET, "messages", "chat/"));
+    }
+
+    @Test
+    void aMergedBucketGivesItsViews() {
+        MergedBucket<Map<String, String>> maps = client.bucket("messages", MergedType.map());
+        maps.update("maps/1", old -> Map.of("city", "Oslo"));
+
+        assertThat(maps.query("maps/", QueryOptions.DEFAULT))
+                .containsExactly(Map.entry("maps/1", Map.of("city", "Oslo")));
+    }
+
+    @Test
+    void aScanOfABucketWithASeparatorResumesAfterEveryKey() {
+        IntStream.range(0, 10).forEach(i -> bucket.put(i % 3 + "/" + i, "v"));
+        List<String> all = keys(bucket.scan());
+        Scan<String> scan = bucket.scan();
+        Iterator<ScanEntry<String>> entries = scan.iterator();
+        for (int given = 1; given <= all.size(); given++) {
+            entries.next();
+            assertThat(keys(bucket.scan(ScanOptions.DEFAULT.withResumeAfter(scan.token()))))
+                    .isEqualTo(all.subList(given, all.size()));
+        }
+        assertThat(cluster.nodes.stream().flatMap(node -> node.scans.stream()))
+                .isNotEmpty()
+                .allMatch(request -> request.getKnowsGroups());
+    }
+
+    @Test
+    void anEarlierReleaseIsNamedAsTheCause() {
+        cluster.nodes.forEach(node -> node.knowsQueries = false);
+        assertThatThrownBy(() -> keys(bucket.query("chat/")))
+                .isInstanceOfSatisfying(
+                        QuorateException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.NOT_BUILT))
+                .hasMessageContaining("does not know this call");
+
+        cluster.level = 7;
+        try (QuorateClient other = cluster.client()) {
+            assertThatThrownBy(() -> keys(other.bucket("messages").query("chat/")))
+                    .hasMessageContaining("query needs cluster level 8, and the cluster has level 7");
+        }
+    }
+
+    @Test
+    void wrongOptionsAreRefusedByNameAndNothingIsSent() {
+        assertThatThrownBy(() -> SMALL_PAGES.withLimit(0)).hasMessage("limit is 0, below 1");
+        assertThatThrownBy(() -> SMALL_PAGES.withEnd("")).hasMessageStartingWith("end is empty");
+        assertThatThrownBy(() -> SMALL_PAGES.withPageSize(0)).hasMessage("pageSize is 0, not 1 to 1000");
+        assertThatThrownBy(() -> bucket.queryAsync("chat/", SMALL_PAGES)).hasMessageContaining("use withLimit");
+        assertThatThrownBy(() -> keys(bucket.query("chat/", SMALL_PAGES.withEnd(new byte[70_000]))))
+                .hasMessageContaining("the end has 70000 bytes");
+        assertThat(requests()).isEmpty();
+    }
+}
