@@ -9,6 +9,12 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     public static final KeyHash LOWEST = new KeyHash(0, 0);
     public static final KeyHash HIGHEST = new KeyHash(-1, -1);
 
+    /**
+     * The bits of {@code high} that the keys of a group share. They decide slot, leaf and event loop. A Bloom filter chooses its line by the other
+     * half, so a large group would fill one line if it shared those too.
+     */
+    private static final long GROUP_BITS = -1L << Integer.SIZE;
+
     /** The key under which storage keeps the record: 16 bytes, big-endian, so a slot is one contiguous range. */
     public Bytes toBytes() {
         return Bytes.owning(
@@ -29,6 +35,11 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     /** The highest hash of this one's slot among {@code 2^log2Slots}. */
     public KeyHash lastOfSlot(int log2Slots) {
         return new KeyHash(high | -1L >>> log2Slots, -1);
+    }
+
+    /** This hash with the first four bytes of a group's hash, which puts a key beside the others of its group (groups.md Q1). */
+    public KeyHash inGroup(KeyHash group) {
+        return new KeyHash(group.high & GROUP_BITS | high & ~GROUP_BITS, low);
     }
 
     /** Not for {@link #HIGHEST}. */

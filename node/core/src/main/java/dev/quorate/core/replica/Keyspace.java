@@ -1,6 +1,7 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.SipHash;
@@ -12,6 +13,7 @@ import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.storage.OrderTable;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class Keyspace {
     private final SortedMap<Integer, Bucket> byId = new TreeMap<>();
     private final SortedMap<String, Bucket> byName = new TreeMap<>();
+    // Also of dropped buckets.
+    private final SortedMap<Integer, Bytes> separators = new TreeMap<>();
     private final List<Bucket> configured;
     private final Bytes hashSeed;
     private final KeyHasher hasher;
@@ -48,6 +52,8 @@ public final class Keyspace {
         lastFound = null;
         byId.clear();
         byName.clear();
+        separators.clear();
+        separators.putAll(catalog.separators());
         catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
         configured.forEach(own -> byId.computeIfPresent(
                 own.id(), (id, bucket) -> bucket.compresses() ? bucket : bucket.withDictionary(own.dictionary())));
@@ -66,7 +72,10 @@ public final class Keyspace {
         String life = bucket.longestLifeSeconds() == 0 ? "" : " " + bucket.longestLifeSeconds();
         String type =
                 bucket.type() == BucketType.SIBLINGS ? "" : " " + bucket.type().text();
-        Bytes meaning = Bytes.utf8(bucket.name() + life + type + "/").concat(bucket.dictionary());
+        String separator =
+                bucket.isGrouped() ? " separator " + bucket.separator().hex() : "";
+        Bytes meaning =
+                Bytes.utf8(bucket.name() + life + type + separator + "/").concat(bucket.dictionary());
         return new SipHash(hashSeed).hash(meaning.unsafeArray()).high();
     }
 
@@ -104,7 +113,24 @@ public final class Keyspace {
     }
 
     public KeyHash hash(Key key) {
-        return hasher.hash(key);
+        return hasher.hash(key, separatorOf(key));
+    }
+
+    /** The hash under which the table {@code order} lists a group. The hashes of the group's keys begin with its first four bytes. */
+    public KeyHash groupHash(GroupedKey key) {
+        return hasher.hash(key.group());
+    }
+
+    /** Null if the key's bucket has no separator, or the key is not one that such a bucket takes. */
+    public OrderTable.@Nullable OrderKey orderKeyOf(Key key) {
+        GroupedKey grouped = GroupedKey.split(key, separatorOf(key));
+        return grouped == null || grouped.sortKey().length() > GroupedKey.MAX_SORT_KEY_LENGTH
+                ? null
+                : new OrderTable.OrderKey(groupHash(grouped), grouped.sortKey());
+    }
+
+    private Bytes separatorOf(Key key) {
+        return separators.isEmpty() ? Bytes.EMPTY : separators.getOrDefault(key.bucketId(), Bytes.EMPTY);
     }
 
     /** Ascending by name. */

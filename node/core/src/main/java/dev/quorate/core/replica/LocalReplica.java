@@ -40,7 +40,7 @@ import java.util.function.IntSupplier;
  */
 public final class LocalReplica {
     /**
-     * Room in a batch for everything besides the key and its object: hints for a whole row and their index, marks, the leaf of
+     * Room in a batch for everything besides the key and its object: hints for a whole row and their index, marks, a sort key, the leaf of
      * the hash tree, and framing. A key in the change log counts separately.
      */
     static final int BESIDE_RECORD = 4 << 10;
@@ -95,7 +95,14 @@ public final class LocalReplica {
         this.tree = new MerkleTree(node.storage(), new ObjectDigest(keyspace.hashSeed()));
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());
         this.records = new ReplicaTable(
-                node.storage(), node.loop(), codec, tree, rebuild, lifetimes::dueSeconds, node.metrics());
+                node.storage(),
+                node.loop(),
+                codec,
+                tree,
+                rebuild,
+                lifetimes::dueSeconds,
+                keyspace::orderKeyOf,
+                node.metrics());
         this.marks = new LinkMarks(records);
         IntSupplier fenceSize = () -> node.table().width()
                 - keyspace.smallestQuorum(node.ring().state().growth())

@@ -24,6 +24,7 @@ import java.util.function.IntUnaryOperator;
  * @param firstVersion in a linearizable bucket, all versions are higher; 0 in the others
  * @param shareGroup in a counter bucket, the number under which this cluster adds and folds shares; 0 stands for the cluster's number
  * @param local whether its keys stay in this cluster, whatever the linked ones have
+ * @param separator one byte that ends the partition key of each key; empty for none. It decides the hashes of the keys, so it never changes
  */
 public record Bucket(
         String name,
@@ -42,7 +43,8 @@ public record Bucket(
         long firstVersion,
         int shareGroup,
         boolean local,
-        ChangeFeed feed) {
+        ChangeFeed feed,
+        Bytes separator) {
     /** The effect of a write without a context on the values that the key has. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
@@ -104,7 +106,8 @@ public record Bucket(
                 0,
                 0,
                 false,
-                ChangeFeed.OFF);
+                ChangeFeed.OFF,
+                Bytes.EMPTY);
     }
 
     /** Without expiry, as in the configuration. */
@@ -162,6 +165,15 @@ public record Bucket(
         Check.argument(
                 !local || !name.equals(DEFAULT_NAME),
                 "the bucket '%s' cannot be local, since every cluster has it",
+                name);
+        Check.argument(
+                separator.length() <= 1,
+                "bucket '%s': a separator has exactly one byte, not %d; choose an ASCII character such as / or #",
+                name,
+                separator.length());
+        Check.argument(
+                separator.isEmpty() || !name.equals(DEFAULT_NAME),
+                "the bucket '%s' cannot have a separator, since it takes every key; create a bucket with another name",
                 name);
         long highestFirst = type == BucketType.LINEARIZABLE ? MAX_FIRST_VERSION : 0;
         Check.argument(
@@ -240,6 +252,10 @@ public record Bucket(
         return with(copy -> copy.feed = other);
     }
 
+    public Bucket withSeparator(Bytes other) {
+        return with(copy -> copy.separator = other);
+    }
+
     public Bucket withId(int other) {
         return with(copy -> copy.id = other);
     }
@@ -247,6 +263,11 @@ public record Bucket(
     /** Other owners that must know the new row before a dead one's successor may count (rules.md A18). */
     public int fence() {
         return n - Math.min(w, r) + 1;
+    }
+
+    /** Whether each key consists of a partition key, the separator and a sort key. */
+    public boolean isGrouped() {
+        return !separator.isEmpty();
     }
 
     public boolean compresses() {
@@ -273,7 +294,8 @@ public record Bucket(
                 copy.firstVersion,
                 copy.shareGroup,
                 copy.local,
-                copy.feed);
+                copy.feed,
+                copy.separator);
     }
 
     /** The components of this record, to be changed by name. */
@@ -295,5 +317,6 @@ public record Bucket(
         int shareGroup = shareGroup();
         boolean local = local();
         ChangeFeed feed = feed();
+        Bytes separator = separator();
     }
 }

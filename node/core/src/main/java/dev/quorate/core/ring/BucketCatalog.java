@@ -5,6 +5,8 @@ import dev.quorate.core.model.Check;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param buckets ascending by id
  * @param dropped ascending; these ids are never used again
  * @param droppedFirstVersion the highest first version of a dropped bucket; 0 if there was none. It is kept from level 8 on
+ * @param droppedSeparators by id, of the dropped buckets that had one. Their records stay until the sweep, which needs their hashes (groups.md Q9)
  */
-public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped, long droppedFirstVersion) {
+public record BucketCatalog(
+        List<Bucket> buckets,
+        List<Integer> dropped,
+        long droppedFirstVersion,
+        SortedMap<Integer, Bytes> droppedSeparators) {
     /** Of a ring that has not taken over the buckets of the configuration yet. */
     public static final BucketCatalog NONE = new BucketCatalog(List.of(), List.of());
 
@@ -27,6 +34,7 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped, long dr
         buckets = buckets.stream().sorted(Comparator.comparingInt(Bucket::id)).toList();
 
         dropped = dropped.stream().sorted().toList();
+        droppedSeparators = Collections.unmodifiableSortedMap(new TreeMap<>(droppedSeparators));
         Check.argument(
                 Stream.concat(buckets.stream().map(Bucket::id), dropped.stream())
                                         .distinct()
@@ -37,16 +45,27 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped, long dr
     }
 
     public BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
-        this(buckets, dropped, 0);
+        this(buckets, dropped, 0, new TreeMap<>());
     }
 
     /** Other buckets, and the same memory of the dropped ones. */
     public BucketCatalog withBuckets(List<Bucket> others) {
-        return new BucketCatalog(others, dropped, droppedFirstVersion);
+        return new BucketCatalog(others, dropped, droppedFirstVersion, droppedSeparators);
     }
 
     public BucketCatalog withDroppedFirstVersion(long first) {
-        return new BucketCatalog(buckets, dropped, first);
+        return new BucketCatalog(buckets, dropped, first, droppedSeparators);
+    }
+
+    BucketCatalog withDroppedSeparators(SortedMap<Integer, Bytes> separators) {
+        return new BucketCatalog(buckets, dropped, droppedFirstVersion, separators);
+    }
+
+    /** By id, of the present and the dropped buckets that have one. */
+    public SortedMap<Integer, Bytes> separators() {
+        SortedMap<Integer, Bytes> all = new TreeMap<>(droppedSeparators);
+        buckets.stream().filter(Bucket::isGrouped).forEach(bucket -> all.put(bucket.id(), bucket.separator()));
+        return all;
     }
 
     /** This catalog, or one of the configured buckets if the ring has none. */
@@ -87,10 +106,13 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped, long dr
     }
 
     public BucketCatalog without(int id) {
+        SortedMap<Integer, Bytes> kept = separators();
+        kept.keySet().removeIf(other -> other != id && !isDropped(other));
         return new BucketCatalog(
                 except(id).toList(),
                 Stream.concat(dropped.stream(), Stream.of(id)).toList(),
-                droppedFirstVersion);
+                droppedFirstVersion,
+                kept);
     }
 
     private Stream<Bucket> except(int id) {

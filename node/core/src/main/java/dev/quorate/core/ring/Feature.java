@@ -48,7 +48,9 @@ public enum Feature {
     /** Linearizable values expire to the millisecond, a write can name the time of its expiry or that of each item, and an increment can give a number one. */
     EXACT_EXPIRY(8),
     /** The ring remembers where the versions of dropped linearizable buckets began. */
-    DROPPED_VERSIONS(8);
+    DROPPED_VERSIONS(8),
+    /** Buckets can have a separator, and their keys can be queried in order. */
+    GROUPS(8);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;

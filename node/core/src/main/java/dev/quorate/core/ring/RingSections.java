@@ -29,6 +29,7 @@ final class RingSections {
     private static final int USER_SOURCE = 10;
     private static final int CHANGE_FEEDS = 11;
     private static final int DROPPED_FIRST_VERSION = 12;
+    private static final int SEPARATORS = 13;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -94,6 +95,11 @@ final class RingSections {
             out.varint(DROPPED_FIRST_VERSION);
             out.sized(first.bytes());
         }
+        Bytes separators = otherBuckets ? SeparatorCodec.encode(state.buckets()) : Bytes.EMPTY;
+        if (!separators.isEmpty()) {
+            out.varint(SEPARATORS);
+            out.sized(separators);
+        }
     }
 
     /** Reads to the end of the input. */
@@ -101,7 +107,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, DROPPED_FIRST_VERSION, "section");
+            tag = in.intBetween(tag + 1, SEPARATORS, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -119,6 +125,7 @@ final class RingSections {
                 case DROPPED_FIRST_VERSION ->
                     edit.buckets(edit.buckets.withDroppedFirstVersion(
                             section.between(1, Bucket.MAX_FIRST_VERSION, "first version of a dropped bucket")));
+                case SEPARATORS -> edit.buckets(SeparatorCodec.decode(section, edit.buckets));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();

@@ -92,6 +92,8 @@ public final class RingState {
                 scaling.equals(ScalingSettings.DEFAULTS) || allows(Feature.SCALING),
                 "a ring of level %d has settings for autoscaling",
                 level);
+        Check.argument(
+                allows(Feature.GROUPS) || buckets.separators().isEmpty(), "a ring of level %d has separators", level);
         for (Bucket bucket : buckets.buckets()) {
             Check.argument(
                     bucket.type() == BucketType.SIBLINGS || allows(Feature.BUCKET_TYPES),

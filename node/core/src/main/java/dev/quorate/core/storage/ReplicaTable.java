@@ -46,6 +46,7 @@ public final class ReplicaTable {
     private final EventLoop loop;
     private final HintTable hints;
     private final DueTable due;
+    private final OrderTable order;
     private final RemovalLog removals = new RemovalLog();
     private final UnsyncedRegisters unsynced = new UnsyncedRegisters();
     private final RemovalLog damages = new RemovalLog();
@@ -70,8 +71,10 @@ public final class ReplicaTable {
             MerkleTree tree,
             LeafRebuild rebuild,
             DueTable.Schedule schedule,
+            OrderTable.OrderKeys orderKeys,
             Metrics metrics) {
         this.due = new DueTable(storage, schedule);
+        this.order = new OrderTable(storage, orderKeys, metrics);
         this.storage = storage;
         this.loop = loop;
         this.codec = codec;
@@ -90,6 +93,11 @@ public final class ReplicaTable {
 
     public DueTable due() {
         return due;
+    }
+
+    /** The index of sort keys. It follows the records that this table creates and erases. */
+    public OrderTable order() {
+        return order;
     }
 
     public RemovalLog removals() {
@@ -188,6 +196,9 @@ public final class ReplicaTable {
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
         due.index(batch, hash, held, record);
+        if (held == null) {
+            order.add(batch, record.key());
+        }
         addToLeaf(batch, hash, held, record, delta);
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
         unsynced.committed(hash, record, durable);
@@ -205,6 +216,7 @@ public final class ReplicaTable {
     public CompletionStage<Storage.Durable> erase(KeyHash hash, StoredRecord held) {
         WriteBatch batch = new WriteBatch().andDelete(Table.DATA, hash.toBytes());
         hints.index(batch, hash, held, null);
+        order.delete(batch, held.key());
         addToLeaf(batch, hash, held, null, delta(hash, held, null));
         return storage.commit(batch);
     }
@@ -224,6 +236,7 @@ public final class ReplicaTable {
         hints.index(batch, hash, null, record);
         if (record != null) {
             due.index(batch, hash, null, record);
+            order.add(batch, record.key());
         }
         removals.add(hash);
         addToLeaf(batch, hash, null, record, delta(hash, null, record));

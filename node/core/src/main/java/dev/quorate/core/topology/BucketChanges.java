@@ -49,6 +49,9 @@ final class BucketChanges {
                         Feature.BUCKET_TYPES,
                         "A bucket of the type " + asked.type().text());
             }
+            if (asked.isGrouped() && !ring.allows(Feature.GROUPS)) {
+                return tooLow(ring, Feature.GROUPS, "A bucket with a separator");
+            }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
                 // The bucket may have got a higher first version than was asked for.
@@ -114,8 +117,9 @@ final class BucketChanges {
                     changed.id() == present.id()
                             && changed.n() == present.n()
                             && changed.type() == present.type()
+                            && changed.separator().equals(present.separator())
                             && changed.longestLifeSeconds() == present.longestLifeSeconds(),
-                    "id, n, type and longest life of a bucket never change");
+                    "id, n, type, separator and longest life of a bucket never change");
             ChangeFeed feed = present.feed()
                     .withRetention(changed.feed().retentionSeconds(), ring.version(), nowSeconds.getAsInt());
             return to(ring, catalog, catalog.with(changed.withFeed(feed)));

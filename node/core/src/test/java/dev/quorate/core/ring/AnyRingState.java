@@ -128,6 +128,7 @@ final class AnyRingState {
                         Bytes.EMPTY)
                 .withType(type, type == BucketType.LINEARIZABLE ? random.nextLong(Bucket.MAX_FIRST_VERSION) : 0)
                 .withNewShareGroup(random::nextInt)
+                .withSeparator(random.nextBoolean() ? Bytes.EMPTY : Bytes.owning(new byte[] {(byte) random.nextInt()}))
                 .withFeed(
                         random.nextBoolean()
                                 ? ChangeFeed.OFF

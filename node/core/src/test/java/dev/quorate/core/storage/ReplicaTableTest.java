@@ -36,7 +36,8 @@ class ReplicaTableTest {
         RecordCodec codec = new RecordCodec();
         MerkleTree tree = new MerkleTree(storage, new ObjectDigest(Bytes.owning(new byte[16])));
         LeafRebuild rebuild = new LeafRebuild(storage, tree, codec, new TaskList(), new Silent());
-        return new ReplicaTable(storage, new TaskList(), codec, tree, rebuild, record -> DueTable.NEVER, new Silent());
+        return new ReplicaTable(
+                storage, new TaskList(), codec, tree, rebuild, record -> DueTable.NEVER, any -> null, new Silent());
     }
 
     @Test

@@ -203,6 +203,32 @@ class BucketChangesTest {
     }
 
     @Test
+    void aSeparatorSurvivesBothEncodingsOtherChangesAndTheDropOfItsBucket() {
+        Bytes separator = Bytes.owning(new byte[] {(byte) 0xff});
+        commit(changes.create(CARTS.withSeparator(separator), true));
+        commit(changes.update("carts", bucket -> bucket.withQuorums(3, 3, 3)));
+        assertThat(ring.buckets().named("carts").separator()).isEqualTo(separator);
+        assertThat(refusal(changes.create(CARTS.withQuorums(3, 3, 3), true))).contains("other settings");
+
+        drop("carts");
+        commit(changes.create(CARTS, false));
+        drop("carts");
+
+        assertThat(ring.buckets().separators()).containsOnlyKeys(CARTS.id()).containsValue(separator);
+    }
+
+    @Test
+    void aSeparatorNeedsItsLevelOneByteAndAnotherBucketThanTheDefaultOne() {
+        ring = first.edit().level(7).build();
+        assertThat(refusal(changes.create(CARTS.withSeparator(Bytes.utf8("/")), true)))
+                .contains("LEVEL_TOO_LOW", "A bucket with a separator");
+
+        assertThatThrownBy(() -> CARTS.withSeparator(Bytes.utf8("§"))).hasMessageContaining("one byte, not 2");
+        assertThatThrownBy(() -> PlanWorld.BUCKETS.get(0).withSeparator(Bytes.utf8("/")))
+                .hasMessageContaining("'default' cannot have a separator");
+    }
+
+    @Test
     void bucketsStayAsTheyAreWhileADeadNodeIsReplaced() {
         List<NodeId> row = ring.table().owners(0);
         NodeId successor = ring.nodes().keySet().stream()

@@ -481,8 +481,8 @@ public final class StatusMapping {
             case KEY_TOO_LARGE ->
                 invalid(
                         "key",
-                        "The key has " + d.or("bytes", "too many") + " bytes, more than the limit of "
-                                + d.or("limit", "2048") + ".");
+                        "The " + d.or("part", "key") + " has " + d.or("bytes", "too many")
+                                + " bytes, more than the limit of " + d.or("limit", "2048") + ".");
             case VALUE_TOO_LARGE ->
                 invalid(
                         "value",

@@ -3,6 +3,7 @@ package dev.quorate.core.coordination.request;
 import dev.quorate.core.coordination.quorum.AnswerSize;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -107,7 +108,35 @@ public final class ClientGate {
                     .with("bytes", bytes.length())
                     .with("limit", Key.MAX_LENGTH));
         }
-        return new Key(bucket.id(), bytes);
+        Key key = new Key(bucket.id(), bytes);
+        if (bucket.isGrouped()) {
+            grouped(bucket, key, "key");
+        }
+        return key;
+    }
+
+    /**
+     * Divides a key of a bucket that has a separator, or the beginning of such a key.
+     *
+     * @param field of the request, for the error
+     */
+    public static GroupedKey grouped(Bucket bucket, Key key, String field) throws RefusedException {
+        GroupedKey grouped = GroupedKey.split(key, bucket.separator());
+        if (grouped == null) {
+            Bytes separator = bucket.separator();
+            throw invalid(
+                    field,
+                    "in the bucket " + bucket.name()
+                            + " it must begin with a partition key of at least one byte and the separator '" + separator
+                            + "', as in 'chat7" + separator + "000042'");
+        }
+        if (grouped.sortKey().length() > GroupedKey.MAX_SORT_KEY_LENGTH) {
+            throw new RefusedException(Failure.of(Failure.Kind.KEY_TOO_LARGE)
+                    .with("part", "sort key")
+                    .with("bytes", grouped.sortKey().length())
+                    .with("limit", GroupedKey.MAX_SORT_KEY_LENGTH));
+        }
+        return grouped;
     }
 
     public GetCommand check(ClientGet get) throws RefusedException {

@@ -43,7 +43,8 @@ final class BucketCodec {
                 message.getFirstVersion(),
                 0,
                 false,
-                ChangeFeed.OFF);
+                ChangeFeed.OFF,
+                ProtoValues.copyOf(message.getSeparator()));
         return changed(defaults, message.getSettings());
     }
 
@@ -78,7 +79,8 @@ final class BucketCodec {
                 bucket.firstVersion(),
                 bucket.shareGroup(),
                 settings.hasLocal() ? settings.getLocal() : bucket.local(),
-                settings.hasChanges() ? ChangeFeed.of(seconds("changes", settings.getChanges())) : bucket.feed());
+                settings.hasChanges() ? ChangeFeed.of(seconds("changes", settings.getChanges())) : bucket.feed(),
+                bucket.separator());
     }
 
     static dev.quorate.proto.admin.v1.Bucket message(Bucket bucket) {
@@ -105,6 +107,7 @@ final class BucketCodec {
                 .setSettings(settings)
                 .setType(KvCodec.type(bucket))
                 .setFirstVersion(bucket.firstVersion())
+                .setSeparator(ProtoValues.wrap(bucket.separator()))
                 .setCompressed(bucket.compresses());
         if (bucket.longestLifeSeconds() != 0) {
             message.setLongestLife(Duration.newBuilder().setSeconds(bucket.longestLifeSeconds()));

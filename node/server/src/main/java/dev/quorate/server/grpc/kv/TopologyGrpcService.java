@@ -80,6 +80,7 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
                         .setW(bucket.w())
                         .setType(KvCodec.type(bucket))
                         .setExpiresByDefault(bucket.expireAfterSeconds() != 0 || bucket.longestLifeSeconds() != 0)
+                        .setSeparator(ProtoValues.wrap(bucket.separator()))
                         .setFirstVersion(bucket.firstVersion()));
             }
         }
