@@ -15,7 +15,7 @@ class Sessions:
         self._carts = carts
 
     def start(self, user: str) -> str:
-        """Returns the key of a new session. Nothing writes its login again, so no slow request can undo a logout."""
+        """Returns the key of a new session. No page writes its login again, so a slow page cannot undo a logout."""
         session = secrets.token_hex(16)
         self._logins.put(session, user, ttl=LIFETIME_SECONDS)
         return session
