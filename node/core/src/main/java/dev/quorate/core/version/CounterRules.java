@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes, merges and folds counters (rules.md N1 to N5, N8).  It has no state. */
+/** Changes, merges and folds counters (rules.md N1 to N5, N8). It has no state. */
 public final class CounterRules {
     /** A counter with this many shares gets no further one until collection has folded some. */
     public static final int MAX_SHARES = 1024;

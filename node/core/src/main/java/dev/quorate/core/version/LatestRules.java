@@ -2,7 +2,10 @@ package dev.quorate.core.version;
 
 import org.jspecify.annotations.Nullable;
 
-/** Orders the writes in a bucket of the type latest (rules.md T1, T2 and T4).  It has no state. */
+/**
+ * Orders the writes in a bucket of the type latest. The higher time wins, then the higher dot, and a write gets a time above all that it knows of, so
+ * that a slow clock cannot make it lose (rules.md T1, T2 and T4). It has no state.
+ */
 public final class LatestRules {
     /** In a client's context, the interval of this actor ends at the time of the sibling that the client saw. No node has this number. */
     private static final Actor CLOCK = new Actor(0, Integer.MAX_VALUE, 't');

@@ -16,7 +16,8 @@
  *   <li>{@code RequestBatch.propose} has {@code Transitions} apply the requests to that {@code RegisterState}, and
  *       starts a second {@code Round}, in which the owners accept the result.
  *   <li>In each round, this node votes first, in {@code Voter.cast}. The others get a {@code PeerRequest.Vote}, which
- *       reaches their {@code Voter} through {@code Coordinator.onPeerRequest}. A vote counts once its record is synced.
+ *       reaches their {@code Voter} through {@code Coordinator.onPeerRequest}. A vote is stored in the key's
+ *       record with {@code ReplicaTable.commit}, as a put is, and counts once the log has synced it.
  *   <li>When a majority has accepted, the batch answers each request with a {@code Chosen}, which
  *       {@code RegisterCoordinator} turns into the client's answer. After a lost round, the batch pauses and begins
  *       again.

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's {@link WriteSemantics} for each bucket type. This is the only place where a write is told apart by its
- * type, and it does not compile while a type is missing. Confined to the event loop.
+ * One shard's {@link WriteSemantics} for each bucket type. No other class of this package tells writes apart by their
+ * type, and this one does not compile while a type is missing. Confined to the event loop.
  */
 final class SemanticsByType {
     private final Map<BucketType, WriteSemantics> byType = new EnumMap<>(BucketType.class);

@@ -6,7 +6,8 @@
  * {@code WriteFanOut} sends it to the other owners.
  *
  * <p>The writes of a new bucket type need a class that implements {@code WriteSemantics}, and a line in
- * {@code SemanticsByType}. {@code LatestWrites} is the shortest example.
+ * {@code SemanticsByType}. {@code LatestWrites} is the shortest example. ARCHITECTURE.md lists the steps in the other
+ * packages.
  */
 @NullMarked
 package dev.quorate.core.coordination.write;

@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The storage of a node, as one event loop uses it. A write goes to the active memory table and to the commit log, whose sync acknowledges it. Full or
- * old memory tables are frozen, and flushed to LMDB in the background. A read looks in the memory tables, newest first, and then in LMDB.
+ * old memory tables are frozen, and flushed in the background: their records to a sorted run, and all other tables to {@code data.mdb}. A read looks in
+ * the memory tables, newest first, and then in those files, which this class together calls LMDB.
  *
  * <p>Further loops have memory tables of their own, and share the rest ({@link SharedStorage}). They must write different keys: a loop sees
  * another one's writes only once they are flushed. The storage of the first loop opens and closes all.
