@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkBucket;
 import dev.quorate.cli.bulk.BulkOptions;
 import dev.quorate.cli.bulk.BulkTarget;
@@ -20,6 +21,8 @@ import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Separator;
+import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.cli.terminal.TokenFile;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -92,6 +95,13 @@ final class BucketCopyCommand extends KvctlCommand {
             paramLabel = "FILE",
             description = "A certificate with its key, for the cluster that has TO.")
     private @Nullable Path toCertificate;
+
+    @Option(
+            names = "--separator",
+            paramLabel = "BYTE",
+            description =
+                    "The separator of a linearizable TO that the command creates, or none. Default: that of FROM.")
+    private @Nullable String separator;
 
     @Option(
             names = "--overwrite",
@@ -208,6 +218,15 @@ final class BucketCopyCommand extends KvctlCommand {
                 "FROM and TO are the same bucket of the same cluster; nothing was written");
         Topology.Bucket original = sourceCluster.bucket(from);
         Topology.Bucket copy = targetCluster.bucket(to);
+        ByteString originalSeparator = original == null ? ByteString.EMPTY : original.getSeparator();
+        ByteString wantedSeparator = separator == null
+                ? originalSeparator
+                : separator.equals("none")
+                        ? ByteString.EMPTY
+                        : Separator.parse(separator).bytes();
+        if (original != null && copy != null && !copy.getSeparator().equals(wantedSeparator)) {
+            noteOtherSeparator(copy, wantedSeparator);
+        }
         if (undelete) {
             // Earlier nodes would give the default expiry to values that have none.
             Levels.requireRunsAndChanges(target, "--undelete");
@@ -219,10 +238,16 @@ final class BucketCopyCommand extends KvctlCommand {
                 && type == TypeName.linearizable
                 && (copy == null || copy.getType() == original.getType())) {
             return prepareLinearizable(
-                    new FirstVersions(original.getFirstVersion(), source.getEpoch()), copy, targetNodes);
+                    new FirstVersions(original.getFirstVersion(), source.getEpoch()),
+                    copy,
+                    wantedSeparator,
+                    targetNodes);
         }
         if (copy == null) {
-            String create = "kvctl bucket create " + to + (type == TypeName.siblings ? "" : " --type " + type);
+            String create = "kvctl bucket create " + to + (type == TypeName.siblings ? "" : " --type " + type)
+                    + (wantedSeparator.isEmpty()
+                            ? ""
+                            : " --separator " + ShellWord.of(String.valueOf(Separator.of(wantedSeparator))));
             throw new CommandFailure(
                     ExitCode.NOT_FOUND,
                     "there is no bucket " + to + " to copy into; nothing was written",
@@ -234,8 +259,25 @@ final class BucketCopyCommand extends KvctlCommand {
         return copy;
     }
 
+    /** Keys keep their bytes, so a copy is the way to another separator. */
+    private void noteOtherSeparator(Topology.Bucket copy, ByteString wanted) {
+        String has = to + " has " + Separator.words(copy.getSeparator());
+        if (separator != null) {
+            throw CommandFailure.precondition(
+                    has + ", which cannot be changed; nothing was written",
+                    "leave out --separator, or name another bucket");
+        }
+        say("warning: " + has + ", and " + from + " has " + Separator.words(wanted)
+                + (copy.getSeparator().isEmpty()
+                        ? ", so the copy cannot be queried"
+                        : "; keys are copied unchanged, and refused if they lack that of " + to));
+    }
+
     private Topology.Bucket prepareLinearizable(
-            FirstVersions versions, Topology.@Nullable Bucket copy, List<Endpoint> targetNodes)
+            FirstVersions versions,
+            Topology.@Nullable Bucket copy,
+            ByteString wantedSeparator,
+            List<Endpoint> targetNodes)
             throws InterruptedException {
         if (copy == null) {
             try (AdminConnection admin =
@@ -244,6 +286,7 @@ final class BucketCopyCommand extends KvctlCommand {
                 Bucket wanted = Bucket.newBuilder()
                         .setName(to)
                         .setType(TypeName.linearizable.type())
+                        .setSeparator(wantedSeparator)
                         .setFirstVersion(versions.ofCopy(admin.topology().getEpoch()))
                         .build();
                 Bucket created = BucketChanges.create(admin, wanted);
@@ -252,6 +295,7 @@ final class BucketCopyCommand extends KvctlCommand {
                 return Topology.Bucket.newBuilder()
                         .setName(to)
                         .setType(wanted.getType())
+                        .setSeparator(wantedSeparator)
                         .setN(created.getN())
                         .setExpiresByDefault(false)
                         .build();

@@ -8,6 +8,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Lifetimes;
+import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.io.IOException;
@@ -29,11 +30,12 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Defaults: R and W are majorities of N, reads are strict, writes are sloppy, blind writes"
-                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id, --dictionary and --longest-life"
+                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id, --separator, --dictionary and --longest-life"
                     + " cannot be changed later. Succeeds also if the bucket exists with exactly these settings.",
             "",
             "Examples:",
             "  kvctl bucket create names --type linearizable",
+            "  kvctl bucket create messages --type latest --separator /",
             "  kvctl bucket create carts --blind-writes sibling",
             "  kvctl bucket create sessions --ttl 30m --longest-life 30d"
         })
@@ -50,6 +52,14 @@ final class BucketCreateCommand extends KvctlCommand {
                     + " linearizable: conditions and increments are atomic. counter: increments add up. set: items are"
                     + " added and removed. Writes of latest and linearizable are strict. The type cannot be changed.")
     private TypeName type = TypeName.siblings;
+
+    @Option(
+            names = "--separator",
+            paramLabel = "BYTE",
+            description =
+                    "Divides each key into a partition key and a sort key, so that 'kvctl query' can read the keys of one partition key in order: "
+                            + Separator.FORMS + ".")
+    private @Nullable String separator;
 
     @Option(
             names = "--id",
@@ -85,6 +95,9 @@ final class BucketCreateCommand extends KvctlCommand {
         BucketChanges.checkName(name);
         Bucket.Builder wanted =
                 Bucket.newBuilder().setName(name).setType(type.type()).setSettings(settings.settings());
+        if (separator != null) {
+            wanted.setSeparator(Separator.parse(separator).bytes());
+        }
         if (id != null) {
             wanted.setId(BucketOptions.positive("--id", id));
         }

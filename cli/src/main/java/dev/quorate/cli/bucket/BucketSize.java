@@ -29,7 +29,7 @@ record BucketSize(long keys, long bytes, @Nullable String stoppedBecause) {
         do {
             ScanResponse page;
             try {
-                page = cluster.call(Effect.READS, stubs -> stubs.kv().scan(request.build()));
+                page = cluster.call(Effect.READS, stubs -> stubs.scan(request.build()));
             } catch (CommandFailure failure) {
                 if (failure.exitCode() == ExitCode.INTERRUPTED) {
                     throw failure;

@@ -1,22 +1,36 @@
 package dev.quorate.cli.bucket;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** A bucket in one word, such as {@code prices:latest,ttl=1h,changes=1d}. The settings are the options of {@code kvctl bucket set}. */
+/** A bucket in one word, such as {@code prices:latest,ttl=1h,changes=1d}. The settings are the options of {@code kvctl bucket set}, and {@code separator}. */
 public final class BucketSpec {
     private static final String NEXT_STEP =
             "write for example --bucket prices:latest,ttl=1h; 'kvctl bucket create --help' has the types and settings";
 
     private BucketSpec() {}
+
+    private static final class Parts {
+        @Option(names = "--separator")
+        @Nullable
+        String separator;
+
+        @Mixin
+        BucketOptions settings = new BucketOptions();
+    }
 
     /** Each bucket comes once, also if it was named twice. */
     public static List<Bucket> parseAll(List<String> words) {
@@ -35,7 +49,9 @@ public final class BucketSpec {
 
     /** Whether it has only a name. */
     public static boolean isPlain(Bucket bucket) {
-        return bucket.getTypeValue() == 0 && bucket.getSettings().getSerializedSize() == 0;
+        return bucket.getTypeValue() == 0
+                && bucket.getSeparator().isEmpty()
+                && bucket.getSettings().getSerializedSize() == 0;
     }
 
     private static Bucket parse(String word) {
@@ -43,9 +59,9 @@ public final class BucketSpec {
         String[] nameAndType = parts.get(0).split(":", 2);
         BucketChanges.checkName(nameAndType[0]);
         TypeName type = nameAndType.length == 1 ? TypeName.siblings : type(nameAndType[1], word);
-        BucketOptions settings = new BucketOptions();
+        Parts given = new Parts();
         try {
-            new CommandLine(settings)
+            new CommandLine(given)
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .parseArgs(parts.stream().skip(1).map(part -> "--" + part).toArray(String[]::new));
         } catch (CommandLine.ParameterException wrong) {
@@ -54,7 +70,11 @@ public final class BucketSpec {
         return Bucket.newBuilder()
                 .setName(nameAndType[0])
                 .setType(type.type())
-                .setSettings(settings.settings())
+                .setSeparator(
+                        given.separator == null
+                                ? ByteString.EMPTY
+                                : Separator.parse(given.separator).bytes())
+                .setSettings(given.settings.settings())
                 .build();
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.cli.bucket;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Duration;
 import dev.quorate.cli.terminal.Lifetimes;
+import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -29,11 +30,14 @@ final class BucketText {
                         "LONGEST LIFE",
                         "COMPRESSED",
                         "CHANGES",
+                        "SEPARATOR",
                         "TYPE")
                 .optional("COMPRESSED")
-                .optional("CHANGES");
+                .optional("CHANGES")
+                .optional("SEPARATOR");
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
+            Separator separator = Separator.of(bucket.getSeparator());
             table.row(
                     bucket.getName(),
                     Integer.toUnsignedLong(bucket.getId()),
@@ -48,6 +52,7 @@ final class BucketText {
                     cell(bucket.getLongestLife()),
                     bucket.getCompressed() ? "yes" : "-",
                     cell(settings.getChanges()),
+                    separator == null ? "-" : separator.cell(),
                     TypeName.of(bucket.getType()) + (settings.getLocal() ? ", local" : ""));
         }
         return table;
@@ -76,6 +81,10 @@ final class BucketText {
         }
         json.addProperty("compressed", bucket.getCompressed());
         json.addProperty("type", TypeName.of(bucket.getType()).name());
+        Separator separator = Separator.of(bucket.getSeparator());
+        if (separator != null) {
+            json.addProperty("separator", separator.toString());
+        }
         if (settings.getLocal()) {
             json.addProperty("local", true);
         }

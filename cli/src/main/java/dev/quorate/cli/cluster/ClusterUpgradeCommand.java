@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "Level 4 brings users and rights, required TLS, and the replacement of lost disks.",
             "Level 5 brings autoscaling. Level 6 brings bucket types and raising the replicas.",
             "Level 7 brings the change feed, and stores records in sorted runs.",
-            "Level 8 brings exact expiry.",
+            "Level 8 brings exact expiry, and buckets with a separator for queries.",
             "Exits with 6 if a node runs an earlier release or is unreachable.",
             "",
             "Example:",

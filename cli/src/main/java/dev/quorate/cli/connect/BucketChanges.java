@@ -68,6 +68,9 @@ public final class BucketChanges {
         if (!bucket.getDictionary().isEmpty()) {
             Levels.requireCatalogs(admin.topology(), "a dictionary");
         }
+        if (!bucket.getSeparator().isEmpty()) {
+            Levels.requireGroups(admin.topology(), "a separator");
+        }
         requireLevel(admin, bucket.getSettings());
         CreateBucketRequest request =
                 CreateBucketRequest.newBuilder().setBucket(bucket).build();

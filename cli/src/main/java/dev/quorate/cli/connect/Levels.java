@@ -36,6 +36,9 @@ public final class Levels {
     /** Expiries with milliseconds, a time of expiry for a put, and an expiry for a number that has none. */
     private static final int EXACT_EXPIRY = 8;
 
+    /** Buckets with a separator, and queries. */
+    private static final int GROUPS = 8;
+
     private Levels() {}
 
     public static int of(GetClusterResponse cluster) {
@@ -110,6 +113,11 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     public static void requireExactExpiry(Topology topology, String feature) {
         require(EXACT_EXPIRY, topology, feature);
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireGroups(Topology topology, String feature) {
+        require(GROUPS, topology, feature);
     }
 
     private static void require(int level, Topology topology, String feature) {

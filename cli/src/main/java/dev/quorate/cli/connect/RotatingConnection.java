@@ -4,6 +4,8 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import java.time.Duration;
@@ -51,8 +53,12 @@ public final class RotatingConnection implements AutoCloseable {
     }
 
     public ScanResponse scan(ScanRequest request) throws InterruptedException {
+        return patiently(cluster -> cluster.call(Effect.READS, stubs -> stubs.scan(request)));
+    }
+
+    public QueryResponse query(QueryRequest request) throws InterruptedException {
         return patiently(
-                cluster -> cluster.call(Effect.READS, stubs -> stubs.kv().scan(request)));
+                cluster -> cluster.call(Effect.READS, stubs -> stubs.kv().query(request)));
     }
 
     public ChangesResponse changes(ChangesRequest request) throws InterruptedException {

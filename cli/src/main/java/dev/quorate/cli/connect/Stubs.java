@@ -25,6 +25,8 @@ import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
@@ -36,6 +38,11 @@ import io.grpc.health.v1.HealthGrpc;
 public record Stubs(ManagedChannel channel, Deadline deadline) {
     public KvServiceGrpc.KvServiceBlockingStub kv() {
         return KvServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    /** Every scan of kvctl resumes by its page token alone, so it can read buckets with a separator. */
+    public ScanResponse scan(ScanRequest request) {
+        return kv().scan(request.toBuilder().setKnowsGroups(true).build());
     }
 
     public ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {

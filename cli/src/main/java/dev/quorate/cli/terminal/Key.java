@@ -20,10 +20,15 @@ public record Key(ByteString bytes) {
 
     /** What a shell has to be given for this key. */
     public String argument() {
-        if (!ValueText.printable(bytes) || bytes.startsWith(DASH)) {
+        if (!isPlainArgument()) {
             return "--key-as base64 " + base64();
         }
         return ShellWord.of(bytes.toStringUtf8());
+    }
+
+    /** Whether it can be typed as text, and is not taken for an option. */
+    public boolean isPlainArgument() {
+        return ValueText.printable(bytes) && !bytes.startsWith(DASH);
     }
 
     /** The beginning of each document about this key. A key that is not UTF-8 is in {@code keyBase64}. */
@@ -38,7 +43,7 @@ public record Key(ByteString bytes) {
         return json;
     }
 
-    private String base64() {
+    public String base64() {
         return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 }

@@ -25,6 +25,14 @@ final class BucketSpecTest {
         assertThat(buckets.get(1).getSettings().getChanges().getSeconds()).isEqualTo(86_400);
     }
 
+    @Test
+    void aSeparatorAloneNeedsMoreThanAFoundingFile() {
+        Bucket bucket = BucketSpec.parseAll(List.of("chats,separator=0x2c")).get(0);
+
+        assertThat(bucket.getSeparator().toStringUtf8()).isEqualTo(",");
+        assertThat(BucketSpec.isPlain(bucket)).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
