@@ -22,6 +22,7 @@ import dev.quorate.cli.key.LockCommand;
 import dev.quorate.cli.key.MgetCommand;
 import dev.quorate.cli.key.MputCommand;
 import dev.quorate.cli.key.PutCommand;
+import dev.quorate.cli.key.QueryCommand;
 import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.key.SetGroup;
 import dev.quorate.cli.key.WatchCommand;
@@ -106,6 +107,7 @@ public final class Kvctl {
             "incr",
             "set",
             "lock",
+            "query",
             "scan",
             "import",
             "export",
@@ -197,6 +199,7 @@ public final class Kvctl {
             case "incr" -> IncrCommand.class;
             case "set" -> SetGroup.class;
             case "lock" -> LockCommand.class;
+            case "query" -> QueryCommand.class;
             case "scan" -> ScanCommand.class;
             case "import" -> ImportCommand.class;
             case "export" -> ExportCommand.class;

@@ -1,7 +1,7 @@
 package dev.quorate.cli.bucket;
 
-import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkDelete;
+import dev.quorate.cli.bulk.KeySelection;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import java.io.IOException;
@@ -29,6 +29,6 @@ final class BucketEmptyCommand extends KvctlCommand {
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
-        return delete.run(options(), name, ByteString.EMPTY);
+        return delete.run(options(), name, KeySelection.ALL);
     }
 }

@@ -4,15 +4,19 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** A bucket, with strict quorums of at least a majority. So each read finds the writes before it, even if the bucket's own quorums are lower (import.md I2). */
 public final class BulkBucket {
@@ -24,7 +28,7 @@ public final class BulkBucket {
         this.type = TypeName.of(bucket.getType());
     }
 
-    /** Handles one key of a scan. */
+    /** Handles one key of a scan or a query. */
     interface Visitor {
         void visit(ScanResponse.Entry entry) throws IOException, InterruptedException;
     }
@@ -46,6 +50,11 @@ public final class BulkBucket {
 
     TypeName type() {
         return type;
+    }
+
+    @Nullable
+    Separator separator() {
+        return Separator.of(bucket.getSeparator());
     }
 
     boolean holdsOneValue() {
@@ -94,6 +103,31 @@ public final class BulkBucket {
             }
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
+    }
+
+    /** Visits the selected keys without their values. */
+    void keys(RotatingConnection cluster, KeySelection selection, Visitor visitor)
+            throws IOException, InterruptedException {
+        if (!selection.isRange()) {
+            scan(cluster, selection.prefix(), true, visitor);
+            return;
+        }
+        QueryRequest.Builder request = QueryRequest.newBuilder()
+                .setBucket(name())
+                .setPrefix(selection.prefix())
+                .setStart(selection.start())
+                .setEnd(selection.end())
+                .setKeysOnly(true);
+        if (type != TypeName.linearizable) {
+            request.setOptions(reading(bucket.getR()));
+        }
+        do {
+            QueryResponse page = cluster.query(request.build());
+            for (ScanResponse.Entry entry : page.getEntriesList()) {
+                visitor.visit(entry);
+            }
+            request.setAfter(page.getResumeAfter());
+        } while (!request.getAfter().isEmpty());
     }
 
     private ReadOptions.Builder reading(int owners) {

@@ -1,7 +1,6 @@
 package dev.quorate.cli.bulk;
 
 import com.google.gson.JsonObject;
-import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.Tally.Outcome;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
@@ -13,7 +12,6 @@ import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
-import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +20,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Counts the keys with a prefix, asks, and deletes them in a second scan. So it keeps no list of keys. Commands mix it in for its options. */
+/** Counts the selected keys, asks, and deletes them while it reads them a second time. So it keeps no list of keys. Commands mix it in for its options. */
 public final class BulkDelete {
     @Option(names = "--yes", description = "Confirm the loss of all these keys.")
     private boolean yes;
@@ -33,8 +31,7 @@ public final class BulkDelete {
     @Mixin
     private BulkOptions bulk;
 
-    /** @param prefix empty for all keys of the bucket */
-    public ExitCode run(GlobalOptions options, String name, ByteString prefix)
+    public ExitCode run(GlobalOptions options, String name, KeySelection selection)
             throws IOException, InterruptedException {
         Terminal terminal = options.terminal();
         Pace pace = bulk.pace();
@@ -45,6 +42,11 @@ public final class BulkDelete {
         }
         Levels.requireLifecycle(topology.topology(), "deleting many keys");
         BulkBucket bucket = BulkBucket.named(topology.topology(), name, "list the buckets: kvctl bucket ls");
+        if (selection.isRange() && bucket.separator() == null) {
+            throw CommandFailure.usage(
+                    "--start and --end need a bucket with a separator, and " + name + " has none; nothing was deleted",
+                    "leave them out to delete all keys with the prefix");
+        }
         BulkTarget target = BulkTarget.ofImport(topology, bucket);
         Supplier<RotatingConnection> connections = () -> new RotatingConnection(endpoints, options.timeout(), pace);
         Tally tally = new Tally(terminal.err()::println);
@@ -53,17 +55,16 @@ public final class BulkDelete {
             Progress.during(
                     terminal,
                     () -> Progress.count(found.get(), "key") + " counted, none deleted",
-                    () -> bucket.scan(cluster, prefix, true, entry -> found.incrementAndGet()));
+                    () -> bucket.keys(cluster, selection, entry -> found.incrementAndGet()));
             terminal.err()
-                    .println("bucket " + name + " holds " + Progress.count(found.get(), "key")
-                            + (prefix.isEmpty() ? "" : " with the prefix " + new Key(prefix)));
+                    .println("bucket " + name + " holds " + Progress.count(found.get(), "key") + selection.words());
             if (!dryRun && found.get() > 0) {
-                confirm(terminal, prefix.isEmpty() ? name : "yes");
+                confirm(terminal, selection.equals(KeySelection.ALL) ? name : "yes");
                 Row.Origin origin = new Row.Origin(name, 0);
                 try (RowWriters writers = new RowWriters(
                         RowWriters.DEFAULT_THREADS, connections, new BulkWriter(ReadBack.UNREPAIRED), tally)) {
                     Progress.during(terminal, () -> line(tally) + pace.remark(), () -> {
-                        bucket.scan(cluster, prefix, true, entry -> {
+                        bucket.keys(cluster, selection, entry -> {
                             bulk.awaitTurn();
                             writers.add(target, new Row(origin, name, null, entry.getKey(), List.of()));
                         });

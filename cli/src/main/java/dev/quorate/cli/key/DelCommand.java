@@ -2,6 +2,7 @@ package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkDelete;
+import dev.quorate.cli.bulk.KeySelection;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Levels;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes one key, or with a context exactly the values that it covers; a value written concurrently stays. */
 @Command(
         name = "del",
-        description = "Delete a key, or all keys with a prefix.",
+        description = "Delete a key, or all keys with a prefix or in a range.",
         footer = {
             "",
             "Without --context, it deletes all values that were acknowledged before it began,"
@@ -36,10 +37,12 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kvctl del hello",
             "  kvctl del --prefix eu/ --bucket carts",
+            "  kvctl del --prefix chat7/ --end chat7/0100 --bucket messages",
             "  kvctl del hello --if-current --context \"$(kvctl get hello --context-only)\""
         })
 public final class DelCommand extends WriteCommand {
-    private static final List<String> ONLY_WITH_PREFIX = List.of("--yes", "--dry-run", "--rate", "--retries");
+    private static final List<String> ONLY_WITH_PREFIX =
+            List.of("--start", "--end", "--yes", "--dry-run", "--rate", "--retries");
     private static final List<String> ONLY_WITH_KEY = List.of(
             "--context", "--if-current", "--consistency", "--w", "--pw", "--mode", "--report", "--return-siblings");
 
@@ -48,6 +51,18 @@ public final class DelCommand extends WriteCommand {
 
     @Option(names = "--prefix", paramLabel = "KEY", description = "Delete all keys that begin with these bytes.")
     private @Nullable String prefix;
+
+    @Option(
+            names = "--start",
+            paramLabel = "KEY",
+            description = "With a --prefix that contains the bucket's separator: the lowest key to delete.")
+    private @Nullable String start;
+
+    @Option(
+            names = "--end",
+            paramLabel = "KEY",
+            description = "With such a --prefix: the first key above the range, which stays.")
+    private @Nullable String end;
 
     @Mixin
     private BulkDelete many;
@@ -89,7 +104,8 @@ public final class DelCommand extends WriteCommand {
                     "the prefix is empty; nothing was deleted",
                     "to delete all keys: " + options().inSameCluster("kvctl bucket empty " + bucket()));
         }
-        return many.run(options(), bucket(), beginning.bytes());
+        return many.run(
+                options(), bucket(), new KeySelection(beginning.bytes(), bound("--start", start), bound("--end", end)));
     }
 
     private ExitCode deleteOne(Key key) {

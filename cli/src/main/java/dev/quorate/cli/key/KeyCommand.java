@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -77,6 +78,16 @@ abstract class KeyCommand extends KvctlCommand {
     /** The key that an argument stands for. */
     final Key key(String argument) {
         return keys.read(argument, values());
+    }
+
+    /** For an option that bounds a range of keys. An unset variable of a script must not widen the range, so an empty key is refused. */
+    final ByteString bound(String option, @Nullable String argument) {
+        if (argument == null) {
+            return ByteString.EMPTY;
+        }
+        ByteString bound = key(argument).bytes();
+        CommandFailure.require(!bound.isEmpty(), option + " is empty; give it a whole key, or leave it out");
+        return bound;
     }
 
     final ValueReader values() {

@@ -26,6 +26,17 @@ abstract class QuorumOptions {
                 .build();
     }
 
+    private static ReadOptions.Builder reading(@Nullable Level level, @Nullable Integer r) {
+        ReadOptions.Builder options = ReadOptions.newBuilder();
+        if (level != null) {
+            options.setConsistency(level.consistency);
+        }
+        if (r != null) {
+            options.setR(r);
+        }
+        return options;
+    }
+
     /** Consistency levels, named as on the command line. */
     enum Level {
         one(Consistency.CONSISTENCY_ONE),
@@ -76,13 +87,7 @@ abstract class QuorumOptions {
         private @Nullable Integer pr;
 
         ReadOptions options() {
-            ReadOptions.Builder options = ReadOptions.newBuilder();
-            if (level != null) {
-                options.setConsistency(level.consistency);
-            }
-            if (r != null) {
-                options.setR(r);
-            }
+            ReadOptions.Builder options = reading(level, r);
             if (pr != null) {
                 options.setPr(pr);
             }
@@ -107,14 +112,23 @@ abstract class QuorumOptions {
         ReadOptions options() {
             CommandFailure.require(
                     level != Level.local_quorum, "scans have no local quorum: use -c one, quorum or all");
-            ReadOptions.Builder options = ReadOptions.newBuilder();
-            if (level != null) {
-                options.setConsistency(level.consistency);
-            }
-            if (r != null) {
-                options.setR(r);
-            }
-            return options.build();
+            return reading(level, r).build();
+        }
+    }
+
+    /** How many owners a query asks. Queries are always strict. */
+    static final class QueryQuorum {
+        @Option(
+                names = {"-c", "--consistency"},
+                paramLabel = "LEVEL",
+                description = "Owners that must answer: one, quorum, all, or local-quorum. Default: the bucket's R.")
+        private @Nullable Level level;
+
+        @Option(names = "--r", paramLabel = "NUMBER", description = "The same as a number (R). Overrides -c.")
+        private @Nullable Integer r;
+
+        ReadOptions options() {
+            return reading(level, r).build();
         }
     }
 

@@ -1,18 +1,13 @@
 package dev.quorate.cli.key;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Json;
-import dev.quorate.cli.terminal.Key;
-import dev.quorate.cli.terminal.ValueText;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.Sibling;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** Prints each page as it arrives. Columns are separated by tabs, because their widths are unknown until the last page. */
+/** Lists the keys of a bucket, or of all, in the order of their hashes. */
 @Command(
         name = "scan",
         description = "List the keys of a bucket, with their values.",
@@ -38,27 +33,19 @@ import picocli.CommandLine.ParseResult;
             "  kvctl scan --bucket carts --prefix user/ --keys-only",
             "  kvctl scan --all-buckets -o json > keys.jsonl"
         })
-public final class ScanCommand extends KeyCommand {
-    /** The most keys that a node puts into one page. */
-    private static final int PAGE_KEYS = 1000;
-
+public final class ScanCommand extends ListingCommand {
     @Option(names = "--all-buckets", description = "List the keys of all buckets.")
     private boolean allBuckets;
 
     @Option(
             names = "--prefix",
             paramLabel = "KEY",
-            description = "Only keys that begin with these bytes. Nodes still read the whole bucket.")
+            description =
+                    "Only keys that begin with these bytes. Nodes still read the whole bucket, unless the prefix contains its separator.")
     private @Nullable String prefix;
 
     @Option(names = "--hash", paramLabel = "HEX", description = "Only the key with this hash, by which logs name it.")
     private @Nullable String hash;
-
-    @Option(names = "--keys-only", description = "Leave out the values.")
-    private boolean keysOnly;
-
-    @Option(names = "--limit", paramLabel = "NUMBER", description = "Stop after this many keys. Default: no limit.")
-    private long limit = Long.MAX_VALUE;
 
     @Option(names = "--resume", paramLabel = "TOKEN", description = ScanPosition.RESUME)
     private @Nullable String resume;
@@ -71,11 +58,11 @@ public final class ScanCommand extends KeyCommand {
         ParseResult given = spec().commandLine().getParseResult();
         CommandFailure.require(
                 !(allBuckets && given.hasMatchedOption("--bucket")), "--bucket and --all-buckets exclude each other");
-        CommandFailure.require(limit >= 1, "--limit must be at least 1, not " + limit);
+        checkLimit();
         ScanRequest.Builder request = ScanRequest.newBuilder()
                 .setBucket(allBuckets ? "" : bucket())
                 .setAllBuckets(allBuckets)
-                .setKeysOnly(keysOnly)
+                .setKeysOnly(keysOnly())
                 .setOptions(quorum.options());
         if (prefix != null) {
             request.setPrefix(key(prefix).bytes());
@@ -89,68 +76,21 @@ public final class ScanCommand extends KeyCommand {
                 ScanPosition position =
                         new ScanPosition(arguments, resume, terminal().err())) {
             Levels.requireLifecycle(cluster.topology(), "scan");
-            try {
-                scan(cluster, request, position);
-            } catch (CommandFailure failure) {
-                throw position.withCommand(failure);
-            }
+            list(
+                    (token, mostKeys) -> {
+                        ScanRequest next = request.setPageToken(token)
+                                .setPageSize(mostKeys)
+                                .build();
+                        ScanResponse page = cluster.call(Effect.READS, stubs -> stubs.scan(next));
+                        return new Page(page.getEntriesList(), page.getNextPageToken());
+                    },
+                    position);
         }
         return ExitCode.OK;
     }
 
-    private void scan(ClusterConnection cluster, ScanRequest.Builder request, ScanPosition position) {
-        long keys = 0;
-        // An error means that the reader has closed the pipe, as 'head' does, or that the disk is full.
-        while (!position.isComplete() && !terminal().out().checkError()) {
-            if (keys >= limit) {
-                say("stopped after " + keys + (keys == 1 ? " key" : " keys") + "; continue with: "
-                        + position.command());
-                return;
-            }
-            // No page goes beyond the limit, since a token exists only for the end of a page.
-            ScanRequest next = request.setPageToken(position.token())
-                    .setPageSize((int) Math.min(PAGE_KEYS, limit - keys))
-                    .build();
-            ScanResponse page = cluster.call(Effect.READS, stubs -> stubs.kv().scan(next));
-            StringBuilder text = new StringBuilder();
-            page.getEntriesList().forEach(entry -> append(text, entry));
-            position.pass(page.getNextPageToken(), () -> print(text));
-            keys += page.getEntriesCount();
-        }
-    }
-
-    private void append(StringBuilder text, ScanResponse.Entry entry) {
-        List<Sibling> siblings = Siblings.ordered(entry.getSiblingsList());
-        if (options().json()) {
-            text.append(json(entry, siblings)).append('\n');
-            return;
-        }
-        String head = (allBuckets ? entry.getBucket() + "\t" : "") + ValueText.whole(entry.getKey());
-        if (keysOnly) {
-            text.append(head).append('\n');
-            return;
-        }
-        for (Sibling sibling : siblings) {
-            text.append(head).append('\t').append(ValueText.whole(sibling.getValue()));
-            if (sibling.hasExpireTime()) {
-                text.append('\t').append(Siblings.expires(sibling));
-            }
-            text.append('\n');
-        }
-        if (entry.getPartial()) {
-            sayPartial(entry.getBucket(), new Key(entry.getKey()));
-        }
-    }
-
-    private JsonObject json(ScanResponse.Entry entry, List<Sibling> siblings) {
-        JsonObject json = new Key(entry.getKey()).json(entry.getBucket());
-        if (!keysOnly) {
-            json.add("siblings", Json.array(siblings, Siblings::json));
-            if (entry.getPartial()) {
-                json.addProperty("partial", true);
-            }
-            json.addProperty("context", ContextToken.text(entry.getContext()));
-        }
-        return json;
+    @Override
+    boolean namesBuckets() {
+        return allBuckets;
     }
 }

@@ -10,10 +10,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How far a command that scans has come, and the command line that continues there. While it is open, Ctrl-C prints that line. */
+/** How far a command that scans or queries has come, and the command line that continues there. While it is open, Ctrl-C prints that line. */
 public final class ScanPosition implements AutoCloseable {
     public static final String RESUME = "Continue an earlier run with the same options. That run printed the token.";
 
@@ -22,7 +23,8 @@ public final class ScanPosition implements AutoCloseable {
     /** For the output of a page to end: its reader may have stopped. */
     private static final long EXIT_PATIENCE_SECONDS = 1;
 
-    private final List<String> arguments;
+    private final Function<ByteString, List<String>> argumentsAt;
+    private final boolean takesTokens;
     private final PrintStream err;
     private final Thread onExit = new Thread(this::interrupted, "resume-hint");
     private final ReentrantLock moving = new ReentrantLock();
@@ -34,9 +36,24 @@ public final class ScanPosition implements AutoCloseable {
      * @param resume the value of {@code --resume}
      */
     public ScanPosition(List<String> arguments, @Nullable String resume, PrintStream err) {
-        this.arguments = List.copyOf(arguments);
+        this(resume == null ? ByteString.EMPTY : parse(resume), token -> withToken(arguments, token), true, err);
+    }
+
+    /**
+     * For a query, whose position is a key.
+     *
+     * @param argumentsAt gives the arguments of a run that begins behind a key, or at the beginning if that is empty
+     */
+    ScanPosition(ByteString after, Function<ByteString, List<String>> argumentsAt, PrintStream err) {
+        this(after, argumentsAt, false, err);
+    }
+
+    private ScanPosition(
+            ByteString first, Function<ByteString, List<String>> argumentsAt, boolean takesTokens, PrintStream err) {
+        this.argumentsAt = argumentsAt;
+        this.takesTokens = takesTokens;
         this.err = err;
-        this.token = resume == null ? ByteString.EMPTY : parse(resume);
+        this.token = first;
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
@@ -80,6 +97,10 @@ public final class ScanPosition implements AutoCloseable {
 
     /** The command of this run, from the next page on. */
     public String command() {
+        return argumentsAt.apply(token).stream().map(ShellWord::of).collect(Collectors.joining(" ", "kvctl ", ""));
+    }
+
+    private static List<String> withToken(List<String> arguments, ByteString token) {
         List<String> words = new ArrayList<>(arguments);
         if (!token.isEmpty()) {
             int given = words.indexOf(OPTION);
@@ -90,14 +111,14 @@ public final class ScanPosition implements AutoCloseable {
             int endOfOptions = words.indexOf("--");
             words.addAll(endOfOptions < 0 ? words.size() : endOfOptions, List.of(OPTION, ContextToken.text(token)));
         }
-        return words.stream().map(ShellWord::of).collect(Collectors.joining(" ", "kvctl ", ""));
+        return words;
     }
 
     /** The failure with the command that continues, unless that would fail in the same way. */
     public CommandFailure withCommand(CommandFailure failure) {
         boolean lasting = failure.exitCode() == ExitCode.USAGE || failure.exitCode() == ExitCode.NOT_FOUND;
         String nextStep = failure.nextStep();
-        if (failure.exitCode() == ExitCode.USAGE && !token.isEmpty()) {
+        if (failure.exitCode() == ExitCode.USAGE && takesTokens && !token.isEmpty()) {
             nextStep = "a token is valid only with the cluster, bucket and options of the run that printed it; without "
                     + OPTION + ", the scan starts at the first key";
         } else if (!lasting) {
