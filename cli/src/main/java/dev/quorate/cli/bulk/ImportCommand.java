@@ -18,6 +18,8 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Separator;
+import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -165,6 +167,10 @@ public final class ImportCommand extends KvctlCommand {
             cluster = TimedTopology.of(first);
         }
         Levels.requireLifecycle(cluster.topology(), "import");
+        Topology.Bucket chosen = bucket == null ? null : cluster.bucket(bucket);
+        if (chosen != null) {
+            fileOptions.useSeparatorOfBucket(Separator.of(chosen.getSeparator()));
+        }
         RowChecks checks = new RowChecks(cluster, bucket, options(), tally);
         BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
         try (RowWriters writers =

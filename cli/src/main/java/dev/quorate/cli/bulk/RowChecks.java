@@ -4,6 +4,7 @@ import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Sibling;
 import java.math.BigInteger;
@@ -103,6 +104,11 @@ final class RowChecks {
             return keyBytes == 0
                     ? "the key is empty"
                     : "the key has " + keyBytes + " bytes, more than the limit of " + LARGEST_KEY_BYTES;
+        }
+        Separator separator = bucket.separator();
+        String objection = separator == null ? null : separator.objectionTo(row.key());
+        if (objection != null) {
+            return objection;
         }
         if (row.type() == TypeName.set && bucket.type() != TypeName.set) {
             return "it is a set, and the bucket " + bucket.name() + " has the type " + bucket.type();

@@ -3,6 +3,7 @@ package dev.quorate.cli.rows;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
+import java.math.BigDecimal;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +29,13 @@ final class DynamoRows implements JsonLines.Mapping {
     /** Ten times the 400 KB that an item may have, for escapes and the names of types. */
     private static final int LONGEST_ROW_CHARS = 4_000_000;
 
+    /** Has room for every number of DynamoDB, and bounds the digits of its plain form. */
+    private static final Pattern SHORT_NUMBER = Pattern.compile("\\d{1,200}(\\.\\d{1,200})?([eE][+-]?\\d{1,3})?");
+
     private final FileOptions options;
     private final Clock clock;
     private final RowSink sink;
+    private final KeyJoiner joiner;
     /** The names of key and value that an item has had in the user's spelling. */
     private final Set<String> confirmed = new HashSet<>();
 
@@ -39,6 +45,7 @@ final class DynamoRows implements JsonLines.Mapping {
         this.options = options;
         this.clock = clock;
         this.sink = sink;
+        joiner = new KeyJoiner(options);
     }
 
     @Override
@@ -68,12 +75,12 @@ final class DynamoRows implements JsonLines.Mapping {
             if (!List.of("S", "N", "B").contains(part.names().get(0))) {
                 throw new BadRowException("the key attribute '" + name + "' is no string, number or binary");
             }
-            parts.add(bytes(part));
+            parts.add(parts.size() == options.keys.size() - 1 ? lastPart(origin, name, part) : bytes(part));
         }
         ByteString value = options.value != null
                 ? bytes(required(origin, attributes, options.value))
                 : (options.keepTypes ? item : plainMap(attributes, 0)).utf8();
-        ByteString key = options.key(parts);
+        ByteString key = joiner.join(parts);
         // No two items of a table have the same whole key. Comparing only neighbours keeps the memory constant.
         if (key.equals(previousKey)) {
             sink.warn(
@@ -82,6 +89,32 @@ final class DynamoRows implements JsonLines.Mapping {
         }
         previousKey = key;
         return Row.of(origin, key, value, expiry(origin, attributes));
+    }
+
+    /** DynamoDB orders strings and binary sort keys by their bytes, as a query does, but numbers by their value. All items of a table have one type of them. */
+    private ByteString lastPart(Row.Origin origin, String name, JsonValue.Members typed) throws BadRowException {
+        boolean numeric = typed.names().contains("N");
+        if (numeric && joiner.hasUnchosenOrder()) {
+            throw CommandFailure.usage(
+                    origin + ": the sort key '" + name + "' is a number, and as text 10 would come before 9",
+                    "add --sort-key-digits 20, which pads whole numbers with zeros; or --sort-key-digits 0, if the order of text is right");
+        }
+        if (!numeric && joiner.pads()) {
+            throw CommandFailure.usage(
+                    origin + ": the sort key '" + name + "' is no number, and keeps its order as it is",
+                    "leave out --sort-key-digits");
+        }
+        ByteString written = bytes(typed);
+        return joiner.pads() ? ByteString.copyFromUtf8(asDigits(written.toStringUtf8())) : written;
+    }
+
+    /** Turns 1E+3 and 1000.0 into 1000. Any other number stays as it is, and is refused later. */
+    private static String asDigits(String number) {
+        if (!SHORT_NUMBER.matcher(number).matches()) {
+            return number;
+        }
+        BigDecimal value = new BigDecimal(number).stripTrailingZeros();
+        return value.scale() <= 0 ? value.toPlainString() : number;
     }
 
     private @Nullable Instant expiry(Row.Origin origin, JsonValue.Members attributes) throws BadRowException {

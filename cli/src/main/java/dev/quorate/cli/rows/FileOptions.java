@@ -1,10 +1,9 @@
 package dev.quorate.cli.rows;
 
-import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.RawText;
+import dev.quorate.cli.terminal.Separator;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +32,26 @@ public final class FileOptions {
             description = "The column, field or attribute with the key. Repeat it to join several. Default: key.")
     List<String> keys = new ArrayList<>();
 
-    @Option(names = "--key-separator", paramLabel = "TEXT", description = "Joins the parts of a key. Default: /.")
-    String keySeparator = "/";
+    @Option(
+            names = "--key-separator",
+            paramLabel = "TEXT",
+            description = "Joins the parts of a key. Default: the bucket's separator, or else /.")
+    @Nullable
+    String keySeparator;
+
+    @Option(
+            names = "--sort-key-digits",
+            paramLabel = "NUMBER",
+            description =
+                    "The last part of the key is a whole number: pad it with zeros to so many digits, so that 9 comes before 10. With 0, numbers stay as they are written, and sort as text.")
+    @Nullable
+    Integer sortKeyDigits;
+
+    @Option(
+            names = "--hex-partition-key",
+            description =
+                    "Write the first part of the key in hexadecimal digits, since binary ones may contain any separator.")
+    boolean hexPartitionKey;
 
     @Option(
             names = {"--value-column", "--value-attribute"},
@@ -96,6 +113,10 @@ public final class FileOptions {
     @Option(names = "--keep-types", description = "Store items in DynamoDB JSON instead of plain JSON.")
     boolean keepTypes;
 
+    /** Null if the bucket has none. */
+    @Nullable
+    Separator bucketSeparator;
+
     enum Spaces {
         keep,
         trim
@@ -104,6 +125,19 @@ public final class FileOptions {
     enum Escapes {
         none,
         backslash
+    }
+
+    /** Call it before the first row is read. */
+    public void useSeparatorOfBucket(@Nullable Separator separator) {
+        if (separator != null
+                && keySeparator != null
+                && !RawText.bytes(keySeparator).equals(separator.bytes())) {
+            throw CommandFailure.usage(
+                    "--key-separator is '" + keySeparator + "', and the bucket has the separator " + separator
+                            + "; nothing was written",
+                    "leave out --key-separator, or import into a bucket that has this one");
+        }
+        bucketSeparator = separator;
     }
 
     boolean hasBackslashEscapes() {
@@ -115,7 +149,13 @@ public final class FileOptions {
                 !(hasBackslashEscapes() && (spaces == Spaces.trim || "\\".equals(delimiter))),
                 "--escapes backslash excludes --spaces trim, and a backslash as the delimiter");
         CommandFailure.require(!(rowAsJson && value != null), "--row-as-json and --value-column exclude each other");
-        CommandFailure.require(!keySeparator.isEmpty(), "--key-separator must not be empty");
+        CommandFailure.require(!"".equals(keySeparator), "--key-separator must not be empty");
+        CommandFailure.require(
+                keys.size() > 1 || (sortKeyDigits == null && !hexPartitionKey),
+                "--sort-key-digits and --hex-partition-key need two --key-column or --key-attribute: the partition key, and the sort key");
+        CommandFailure.require(
+                sortKeyDigits == null || (sortKeyDigits >= 0 && sortKeyDigits <= KeyJoiner.MOST_DIGITS),
+                "--sort-key-digits must be 0 to " + KeyJoiner.MOST_DIGITS + ", not " + sortKeyDigits);
         CommandFailure.require(
                 delimiter == null || delimiter.matches("tab|\\\\t|[^\"\r\n]"),
                 "--delimiter takes 'tab' or one character, but no quotation mark or line break");
@@ -152,22 +192,5 @@ public final class FileOptions {
                     origin,
                     "keys expire as 'ttl' or 'expires' in their rows says; if that is only data, add --ttl-column '' --expires-column ''");
         }
-    }
-
-    /** Joins the parts so that different parts never give the same key. */
-    ByteString key(List<ByteString> parts) throws BadRowException {
-        ByteString key = ByteString.EMPTY;
-        for (ByteString part : parts.subList(0, parts.size() - 1)) {
-            ByteString separator = RawText.bytes(keySeparator);
-            ByteString ended = part.concat(separator);
-            if (ended.toString(StandardCharsets.ISO_8859_1).indexOf(separator.toString(StandardCharsets.ISO_8859_1))
-                    < part.size()) {
-                throw new BadRowException("the key's part " + BadRowException.quote(part.toStringUtf8())
-                        + " contains the separator " + keySeparator
-                        + ", so two rows could get one key; choose another with --key-separator");
-            }
-            key = key.concat(ended);
-        }
-        return key.concat(parts.get(parts.size() - 1));
     }
 }

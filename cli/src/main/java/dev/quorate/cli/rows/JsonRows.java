@@ -15,6 +15,7 @@ final class JsonRows implements JsonLines.Mapping {
     private final FileOptions options;
     private final Clock clock;
     private final RowSink sink;
+    private final KeyJoiner joiner;
     private final String ttlName;
     private final String expiresName;
     /** In an application's own objects, names such as "bucket" mean something else. */
@@ -26,6 +27,7 @@ final class JsonRows implements JsonLines.Mapping {
         this.options = options;
         this.clock = clock;
         this.sink = sink;
+        joiner = new KeyJoiner(options);
         ttlName = options.ttlName();
         expiresName = options.expiresName();
         ownFormat = options.keys.isEmpty() && options.value == null && !options.rowAsJson;
@@ -48,7 +50,7 @@ final class JsonRows implements JsonLines.Mapping {
     @Override
     public Row row(Row.Origin origin, String json) throws BadRowException {
         JsonValue.Members fields = JsonValue.parseObject(json);
-        ByteString key = key(fields);
+        ByteString key = key(origin, fields);
         Instant expiry = expiry(fields);
         if (expiry != null) {
             warnOfOtherSpelling(origin, fields, ttlName);
@@ -98,7 +100,7 @@ final class JsonRows implements JsonLines.Mapping {
         }
     }
 
-    private ByteString key(JsonValue.Members fields) throws BadRowException {
+    private ByteString key(Row.Origin origin, JsonValue.Members fields) throws BadRowException {
         List<ByteString> parts = new ArrayList<>();
         for (String name : options.keyNames()) {
             JsonValue part = fields.get(name);
@@ -108,7 +110,8 @@ final class JsonRows implements JsonLines.Mapping {
             }
             parts.add(bytes(fields, name, "--key-column"));
         }
-        return options.key(parts);
+        joiner.warnOfNumbersAsText(origin, parts, sink);
+        return joiner.join(parts);
     }
 
     private List<Sibling> values(JsonValue.Members fields, @Nullable Instant expiry) throws BadRowException {

@@ -16,6 +16,7 @@ final class TableColumns {
 
     private final List<String> names;
     private final FileOptions options;
+    private final KeyJoiner joiner;
     private final List<Integer> keys = new ArrayList<>();
     private final int value;
     private final int ttl;
@@ -26,6 +27,7 @@ final class TableColumns {
     TableColumns(List<String> written, FileOptions options) throws BadRowException {
         this.names = written.stream().map(String::strip).toList();
         this.options = options;
+        joiner = new KeyJoiner(options);
         spacesUnclear = options.spaces == null && !names.equals(written);
         for (String name : options.keyNames()) {
             keys.add(column(name, true));
@@ -82,11 +84,12 @@ final class TableColumns {
             warnOfOddKey(origin, part, sink);
             parts.add(ByteString.copyFromUtf8(part));
         }
+        joiner.warnOfNumbersAsText(origin, parts, sink);
         Instant expiry = Expiries.of(expiryText(cells, ttl), expiryText(cells, expires), now);
         options.warnOfUnchosenExpiry(origin, expiry, sink);
         return Row.of(
                 origin,
-                options.key(parts),
+                joiner.join(parts),
                 ByteString.copyFromUtf8(options.rowAsJson ? json(cells) : required(cells, value)),
                 expiry);
     }

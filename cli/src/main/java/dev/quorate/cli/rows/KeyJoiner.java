@@ -1,0 +1,108 @@
+package dev.quorate.cli.rows;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.RawText;
+import dev.quorate.cli.terminal.Separator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the keys of one file's rows from their parts, so that different parts give different keys, and numeric sort keys keep their order as bytes. */
+final class KeyJoiner {
+
+    /** DynamoDB's largest number has as many. */
+    static final int MOST_DIGITS = 126;
+
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
+    private static final Pattern NUMBER = Pattern.compile("(-?)(\\d+)(\\.\\d+)?");
+
+    private final FileOptions options;
+    private final @Nullable Separator ofBucket;
+    private final ByteString separator;
+    private final int digits;
+
+    /** Of the first sort key that is a number; 0 until there is one. */
+    private int firstWholeDigits;
+
+    KeyJoiner(FileOptions options) {
+        this.options = options;
+        ofBucket = options.bucketSeparator;
+        separator = ofBucket != null
+                ? ofBucket.bytes()
+                : RawText.bytes(Objects.requireNonNullElse(options.keySeparator, "/"));
+        digits = Objects.requireNonNullElse(options.sortKeyDigits, 0);
+    }
+
+    boolean pads() {
+        return digits > 0;
+    }
+
+    /** Whether the last of several parts decides the order of queries, and the user has not said how numbers are to sort. */
+    boolean hasUnchosenOrder() {
+        return ofBucket != null && options.keys.size() > 1 && options.sortKeyDigits == null;
+    }
+
+    /** For files without types, where only numbers of different lengths or with a sign show that the order of text may be unwanted. */
+    void warnOfNumbersAsText(Row.Origin origin, List<ByteString> parts, RowSink sink) {
+        if (!hasUnchosenOrder()) {
+            return;
+        }
+        Matcher number = NUMBER.matcher(parts.get(parts.size() - 1).toStringUtf8());
+        if (number.matches()) {
+            int wholeDigits = number.group(2).length();
+            firstWholeDigits = firstWholeDigits == 0 ? wholeDigits : firstWholeDigits;
+            if (wholeDigits != firstWholeDigits || !number.group(1).isEmpty()) {
+                sink.warn(
+                        origin,
+                        "sort keys are numbers that sort as text, so queries give 10 before 9; to pad them with zeros, empty the bucket and import with --sort-key-digits");
+            }
+        }
+    }
+
+    ByteString join(List<ByteString> parts) throws BadRowException {
+        ByteString key = ByteString.EMPTY;
+        for (int i = 0; i < parts.size() - 1; i++) {
+            ByteString part = i == 0 && options.hexPartitionKey
+                    ? ByteString.copyFromUtf8(
+                            HexFormat.of().formatHex(parts.get(i).toByteArray()))
+                    : parts.get(i);
+            ByteString ended = part.concat(separator);
+            if (ended.toString(ISO_8859_1).indexOf(separator.toString(ISO_8859_1)) < part.size()) {
+                throw containsSeparator(part, i == 0);
+            }
+            key = key.concat(ended);
+        }
+        ByteString last = parts.get(parts.size() - 1);
+        return key.concat(pads() ? padded(last.toStringUtf8()) : last);
+    }
+
+    private BadRowException containsSeparator(ByteString part, boolean first) {
+        return new BadRowException("the key's part " + BadRowException.quote(part.toStringUtf8())
+                + " contains the separator "
+                + (ofBucket != null ? ofBucket.toString() : RawText.of(separator.toByteArray()))
+                + ", so two rows could get one key; "
+                + (ofBucket == null
+                        ? "choose another with --key-separator"
+                        : "import into a bucket with another --separator"
+                                + (first ? ", or add --hex-partition-key" : "")));
+    }
+
+    /** Takes only digits, because 1.000 is one in some countries and a thousand in others. */
+    private ByteString padded(String number) throws BadRowException {
+        if (!DIGITS.matcher(number).matches()) {
+            throw new BadRowException("the sort key " + BadRowException.quote(number)
+                    + " is not made of digits alone, so --sort-key-digits cannot keep its order");
+        }
+        String significant = number.replaceFirst("^0+", "");
+        if (significant.length() > digits) {
+            throw new BadRowException("the sort key " + BadRowException.quote(number) + " has " + significant.length()
+                    + " digits, and --sort-key-digits is " + digits + "; empty the bucket, and import with more");
+        }
+        return ByteString.copyFromUtf8("0".repeat(digits - significant.length()) + significant);
+    }
+}

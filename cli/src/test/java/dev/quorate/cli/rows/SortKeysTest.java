@@ -1,0 +1,80 @@
+package dev.quorate.cli.rows;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.Separator;
+import java.io.ByteArrayInputStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Keys of several parts, for a bucket with the separator #. */
+class SortKeysTest {
+    private static Reading read(String text, String... more) throws InterruptedException {
+        FileOptions options = Reading.options(Stream.concat(
+                        Stream.of("--key-column=p", "--key-column=s", "--value-column=v", "--ttl-attribute="),
+                        Stream.of(more))
+                .toArray(String[]::new));
+        options.useSeparatorOfBucket(Separator.parse("#"));
+        return Reading.of(new ByteArrayInputStream(text.replace('\'', '"').getBytes(UTF_8)), options);
+    }
+
+    private static String item(String partitionKey, String sortKey) {
+        return "{'Item':{'p':{" + partitionKey + "},'s':{" + sortKey + "},'v':{'S':'x'}}}\n";
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0000", "9, 0009", "9999, 9999", "1E+3, 1000", "10.0, 0010", "0.00, 0000"})
+    void wholeNumbersArePadded(String number, String sortKey) throws Exception {
+        read(item("'S':'a'", "'N':'" + number + "'"), "--sort-key-digits=4").gives("a#" + sortKey + "=x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, digits alone", "1.5, digits alone", "1E+999999999, digits alone", "10000, has 5 digits"})
+    void aNumberThatWouldLoseItsOrderFailsItsRow(String number, String cause) throws Exception {
+        read(item("'S':'a'", "'N':'" + number + "'"), "--sort-key-digits=4").fails(1, cause);
+    }
+
+    @Test
+    void numbersOfDynamoDbSortAsTextOnlyOnRequest() throws Exception {
+        String items = item("'S':'a'", "'N':'9'") + item("'S':'a'", "'N':'-1.5'");
+
+        Reading stopped = read(items);
+
+        stopped.fails(1, "add --sort-key-digits");
+        assertThat(stopped.rows).isEmpty();
+        read(items, "--sort-key-digits=0").gives("a#9=x", "a#-1.5=x");
+    }
+
+    @Test
+    void stringsAndBinarySortKeysKeepTheirBytes() throws Exception {
+        String strings = item("'N':'7'", "'S':'9'") + item("'N':'7'", "'S':'10'") + item("'N':'7'", "'S':'b#c'");
+
+        read(strings).gives("7#9=x", "7#10=x", "7#b#c=x");
+        assertThat(read(strings).warnings).isEmpty();
+        read(strings, "--sort-key-digits=4").fails(1, "leave out --sort-key-digits");
+        assertThat(read(item("'S':'a'", "'B':'AP8j'")).rows)
+                .extracting(Row::key)
+                .containsExactly(ByteString.fromHex("612300ff23"));
+    }
+
+    @Test
+    void aPartitionKeyWithTheSeparatorNeedsHexadecimalDigits() throws Exception {
+        String item = item("'B':'AP8j'", "'S':'1'");
+
+        read(item).fails(1, "another --separator, or add --hex-partition-key");
+        read(item, "--hex-partition-key").gives("00ff23#1=x");
+    }
+
+    @Test
+    void filesWithoutTypesGetAWarningIfNumbersDifferInLength() throws Exception {
+        read("p,s,v\na,9,x\na,10,x\n").warns("--sort-key-digits");
+        read("{'p':'a','s':9,'v':'x'}\n{'p':'a','s':10,'v':'x'}").warns("--sort-key-digits");
+        assertThat(read("p,s,v\na,09,x\na,10,x\n").warnings).isEmpty();
+        read("p,s,v\na,9,x\na,0010,x\n", "--sort-key-digits=2").gives("a#09=x", "a#10=x");
+        read("p,s,v\na,1.000,x\n", "--sort-key-digits=4").fails(2, "digits alone");
+    }
+}
