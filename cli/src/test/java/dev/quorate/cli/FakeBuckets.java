@@ -47,6 +47,8 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.ScanRequest;
@@ -72,6 +74,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -125,7 +128,7 @@ final class FakeBuckets implements AutoCloseable {
 
     volatile int maxRecordBytes;
     volatile int pageKeys = 2;
-    /** Scans that are answered before one fails. */
+    /** Scans and queries that are answered before one fails. */
     volatile int pagesLeft = Integer.MAX_VALUE;
 
     final AtomicInteger putsLeft = new AtomicInteger(Integer.MAX_VALUE);
@@ -263,6 +266,7 @@ final class FakeBuckets implements AutoCloseable {
         buckets.forEach((name, bucket) -> topology.addBucketsBuilder()
                 .setName(name)
                 .setId(bucket.getId())
+                .setSeparator(bucket.getSeparator())
                 .setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
@@ -337,6 +341,7 @@ final class FakeBuckets implements AutoCloseable {
                     return DeleteResponse.newBuilder().setReport(report).build();
                 }),
                 unary(KvServiceGrpc.getScanMethod(), this::scan),
+                unary(KvServiceGrpc.getQueryMethod(), this::query),
                 unary(KvServiceGrpc.getChangesMethod(), feed::page),
                 ServerMethodDefinition.create(
                         KvServiceGrpc.getPipelineMethod(), ServerCalls.asyncBidiStreamingCall(this::pipeline)),
@@ -472,6 +477,37 @@ final class FakeBuckets implements AutoCloseable {
         return PutResponse.newBuilder().setReport(report).build();
     }
 
+    /** Applies the bounds after it has cut the page, so that pages may be empty. */
+    private QueryResponse query(QueryRequest request) {
+        requests.add(request);
+        pagesLeft = pagesLeft - 1;
+        if (pagesLeft == -1) {
+            throw FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered");
+        }
+        String bucket = request.getBucket();
+        NavigableMap<String, List<Sibling>> ordered = request.getReverse() ? keys.descendingMap() : keys;
+        List<String> left = (request.getAfter().isEmpty()
+                        ? ordered
+                        : ordered.tailMap(place(bucket, request.getAfter()), false))
+                .keySet().stream()
+                        .filter(place -> place.startsWith(place(bucket, request.getPrefix())))
+                        .toList();
+        int size = Math.min(left.size(), request.getLimit() == 0 ? pageKeys : Math.min(pageKeys, request.getLimit()));
+        QueryResponse.Builder page = QueryResponse.newBuilder();
+        for (String place : left.subList(0, size)) {
+            ByteString key = ByteString.copyFrom(place.substring(bucket.length() + 1), StandardCharsets.ISO_8859_1);
+            if (place.compareTo(place(bucket, request.getStart())) >= 0
+                    && (request.getEnd().isEmpty() || place.compareTo(place(bucket, request.getEnd())) < 0)) {
+                page.addEntriesBuilder()
+                        .setBucket(bucket)
+                        .setKey(key)
+                        .addAllSiblings(request.getKeysOnly() ? List.of() : siblings(bucket, key));
+            }
+            page.setResumeAfter(size < left.size() ? key : ByteString.EMPTY);
+        }
+        return page.build();
+    }
+
     /** Ranges are sixteenths. */
     private static boolean inRange(ScanRequest request, ByteString key) {
         return request.getFirstHash().isEmpty()
@@ -481,6 +517,10 @@ final class FakeBuckets implements AutoCloseable {
     /** In the order of the keys. Filters after it has cut the page, so that pages may be empty. */
     private ScanResponse scan(ScanRequest request) {
         requests.add(request);
+        Bucket scanned = buckets.get(request.getBucket());
+        if (scanned != null && !scanned.getSeparator().isEmpty() && !request.getKnowsGroups()) {
+            throw FakeNode.refusal(Status.Code.FAILED_PRECONDITION, "WRONG_BUCKET_TYPE", "upgrade the client");
+        }
         pagesLeft = pagesLeft - 1;
         if (pagesLeft == -1
                 || (!unavailableBucket.isEmpty()

@@ -36,11 +36,17 @@ record Backup(Path folder, Manifest manifest) {
     /** A kvctl without increments refuses it, and does not take the changes for all keys. */
     private static final String INCREMENT_FORMAT = "quorate.backup.v3";
 
+    /** For full backups and increments. A kvctl without separators refuses it, and does not restore buckets that cannot be queried. */
+    private static final String GROUPED_FORMAT = "quorate.backup.v4";
+
     static final String MANIFEST = "backup.json";
 
     private static final int PROBLEMS_NAMED = 20;
 
     static String formatFor(Collection<Bucket> buckets, boolean increment) {
+        if (buckets.stream().anyMatch(bucket -> !bucket.getSeparator().isEmpty())) {
+            return GROUPED_FORMAT;
+        }
         if (increment) {
             return INCREMENT_FORMAT;
         }
@@ -71,11 +77,11 @@ record Backup(Path folder, Manifest manifest) {
         } catch (IOException e) {
             throw damaged(DurableFiles.cause(e));
         }
-        if (!List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT).contains(manifest.getFormat())) {
+        if (!List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT).contains(manifest.getFormat())) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " to "
-                            + INCREMENT_FORMAT,
+                            + GROUPED_FORMAT,
                     "use kvctl " + manifest.getRelease() + " or newer");
         }
         for (Part part : manifest.getPartsList()) {

@@ -216,7 +216,10 @@ final class BackupRestoreCommand extends KvctlCommand {
             Workers workers)
             throws IOException, InterruptedException {
         Demands demands = new Demands(topology.now());
-        chain.verify(pieces, workers, demands::add);
+        chain.verify(pieces, workers, entry -> {
+            demands.add(entry);
+            Objects.requireNonNull(targets.get(entry.getBucket())).requireKey(entry.getKey());
+        });
         Set<String> written = BackupChain.bucketsOf(pieces.stream().filter(journal::isDone));
         Set<String> empty = new HashSet<>();
         try (RotatingConnection cluster = connect(endpoints)) {

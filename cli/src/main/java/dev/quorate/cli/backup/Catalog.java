@@ -59,6 +59,7 @@ record Catalog(
                 .setId(bucket.getId())
                 .setN(bucket.getN())
                 .setType(bucket.getType())
+                .setSeparator(bucket.getSeparator())
                 .setFirstVersion(bucket.getFirstVersion())
                 .setSettings(BucketSettings.newBuilder().setR(bucket.getR()).setW(bucket.getW()))
                 .build();

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.bucket.FirstVersions;
 import dev.quorate.cli.bulk.BulkBucket;
 import dev.quorate.cli.bulk.BulkTarget;
@@ -11,7 +12,9 @@ import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
@@ -87,6 +90,9 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         if (type() != TypeName.siblings) {
             Levels.requireTypes(topology, "the " + type() + " bucket " + name);
         }
+        if (!saved.getSeparator().isEmpty()) {
+            Levels.requireGroups(topology, "the separator of the bucket " + name);
+        }
         if (present == null) {
             return;
         }
@@ -99,11 +105,30 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                             + " in the backup; nothing was written",
                     advice);
         }
+        if (!saved.getSeparator().isEmpty() && !saved.getSeparator().equals(present.getSeparator())) {
+            throw CommandFailure.precondition(
+                    name + " has " + Separator.words(present.getSeparator()) + ", and "
+                            + Separator.words(saved.getSeparator()) + " in the backup; nothing was written",
+                    advice);
+        }
         if (type() == TypeName.linearizable && !versions.allows(present.getFirstVersion())) {
             throw CommandFailure.precondition(
                     "the versions in " + name
                             + " are not above those of the backup, so fencing numbers could go back; nothing was written",
                     advice);
+        }
+    }
+
+    /** Keys that were saved without a separator may go into a bucket with one, if they all fit it. */
+    void requireKey(ByteString key) {
+        Separator gained =
+                present == null || !saved.getSeparator().isEmpty() ? null : Separator.of(present.getSeparator());
+        String objection = gained == null ? null : gained.objectionTo(key);
+        if (objection != null) {
+            throw CommandFailure.precondition(
+                    name + " has the separator " + gained + ", and cannot take the key " + new Key(key)
+                            + " of the backup: " + objection + "; nothing was written",
+                    "restore it under another name with --bucket " + saved.getName() + " --as NAME");
         }
     }
 
