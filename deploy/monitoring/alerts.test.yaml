@@ -315,6 +315,18 @@ tests:
               next: kvctl cluster status
   - interval: 1m
     input_series:
+      - {series: 'quorate_largest_leaf_records{job="quorate", instance="a"}', values: 999000+1000x20}
+    alert_rule_test:
+      - {alertname: QuorateGroupTooLarge, eval_time: 16m}
+      - alertname: QuorateGroupTooLarge
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A partition key has over a million keys, which slows their repair.
+              next: kvctl key hot
+  - interval: 1m
+    input_series:
       - {series: 'quorate_link_buckets_not_carried{job="quorate", instance="a"}', values: 1x9 0x9 1x19}
       - {series: 'quorate_link_users_behind{job="quorate", instance="a"}', values: 0x39}
     alert_rule_test:

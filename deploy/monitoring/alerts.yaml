@@ -150,6 +150,13 @@ groups:
         annotations:
           summary: Deleted keys have waited for a node or a link for more than an hour.
           next: kvctl cluster status
+      - alert: QuorateGroupTooLarge
+        expr: max by (job) (quorate_largest_leaf_records) > 1000000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A partition key has over a million keys, which slows their repair.
+          next: kvctl key hot
       - alert: QuorateLinkIncomplete
         expr: max by (job) (quorate_link_buckets_not_carried > 0 or quorate_link_users_behind > 0)
         for: 15m

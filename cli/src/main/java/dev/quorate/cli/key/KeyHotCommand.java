@@ -14,12 +14,15 @@ import dev.quorate.cli.terminal.ValueText;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse.Entry;
+import dev.quorate.proto.admin.v1.GetHotKeysResponse.LargeGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,11 +30,13 @@ import picocli.CommandLine.Option;
 /** Adds up the samples of all nodes. */
 @Command(
         name = "hot",
-        description = "Show the busiest keys and slots of the last minute.",
+        description = "Show the busiest keys, groups and slots of the last minute, and the largest groups.",
         footer = {
             "",
             "The rates are estimates: under load, each node keeps about 2500 of the operations that clients send to it. So a key is"
-                    + " found if it has about 0.3 %% of a node's operations. Scans do not count. Exits with 5 if a node does not answer."
+                    + " found if it has about 0.3 %% of a node's operations. Scans do not count. Exits with 5 if a node does not answer.",
+            "",
+            "A group is the keys with one partition key, in a bucket that has a separator. Each page of a query counts for its group and its slot. RECORDS includes deleted and expired keys until they are collected."
         })
 public final class KeyHotCommand extends KvctlCommand {
     private static final int MOST = 100;
@@ -39,17 +44,17 @@ public final class KeyHotCommand extends KvctlCommand {
     @Option(
             names = "--limit",
             paramLabel = "NUMBER",
-            description = "Keys to show, and slots. Default: ${DEFAULT-VALUE}.")
+            description = "Keys to show, and as many groups and slots. Default: ${DEFAULT-VALUE}.")
     private int limit = 10;
 
     /** Per second. */
-    private record Rate(Entry entry, double gets, double writes) {
+    private record Rate(Entry entry, double gets, double writes, double queries) {
         Rate plus(Rate other) {
-            return new Rate(entry, gets + other.gets, writes + other.writes);
+            return new Rate(entry, gets + other.gets, writes + other.writes, queries + other.queries);
         }
 
         double all() {
-            return gets + writes;
+            return gets + writes + queries;
         }
     }
 
@@ -71,6 +76,8 @@ public final class KeyHotCommand extends KvctlCommand {
                 .sum();
         List<Rate> keys = busiest(reports, GetHotKeysResponse::getKeysList);
         List<Rate> slots = busiest(reports, GetHotKeysResponse::getSlotsList);
+        List<Rate> groups = busiest(reports, GetHotKeysResponse::getGroupsList);
+        List<LargeGroup> large = largest(reports);
         if (options().json()) {
             JsonObject json = new JsonObject();
             json.addProperty("operationsPerSecond", all);
@@ -78,10 +85,15 @@ public final class KeyHotCommand extends KvctlCommand {
                     "keys",
                     Json.array(keys, rate -> json(new Key(rate.entry.getKey()).json(rate.entry.getBucket()), rate)));
             json.add("slots", Json.array(slots, rate -> json(new JsonObject(), rate)));
+            json.add(
+                    "groups",
+                    Json.array(groups, rate -> json(new Key(rate.entry.getKey()).json(rate.entry.getBucket()), rate)));
+            json.add("largeGroups", Json.array(large, KeyHotCommand::json));
             json.add("silent", Json.array(silent, node -> Json.problem(node.node(), node.problem())));
             printJson(json);
         } else {
-            printTables(keys, slots, all);
+            printTables(keys, groups, slots, all);
+            printLarge(large, !slots.isEmpty());
         }
         silent.forEach(node -> say(node.node() + " is not counted: " + node.problem()));
         return silent.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
@@ -97,7 +109,11 @@ public final class KeyHotCommand extends KvctlCommand {
             for (Entry entry : entries.apply(report)) {
                 rates.merge(
                         new Subject(entry.getSlot(), entry.getBucket(), entry.getKey()),
-                        new Rate(entry, entry.getGets() / seconds(report), entry.getWrites() / seconds(report)),
+                        new Rate(
+                                entry,
+                                entry.getGets() / seconds(report),
+                                entry.getWrites() / seconds(report),
+                                entry.getQueries() / seconds(report)),
                         Rate::plus);
             }
         }
@@ -107,7 +123,29 @@ public final class KeyHotCommand extends KvctlCommand {
                 .toList();
     }
 
-    private void printTables(List<Rate> keys, List<Rate> slots, double all) {
+    /** Each owner reports its own replica, and the largest counts. */
+    private List<LargeGroup> largest(List<GetHotKeysResponse> reports) {
+        Set<LargeGroup> listed = new HashSet<>();
+        return reports.stream()
+                .flatMap(report -> report.getLargeGroupsList().stream())
+                .sorted(Comparator.comparingLong(LargeGroup::getRecords).reversed())
+                .filter(group -> listed.add(group.toBuilder().clearRecords().build()))
+                .limit(limit)
+                .toList();
+    }
+
+    private void printLarge(List<LargeGroup> large, boolean belowTable) {
+        if (!large.isEmpty()) {
+            Table table = new Table("BUCKET", "RECORDS", "LARGE GROUP");
+            large.forEach(group -> table.row(
+                    group.getBucket(),
+                    String.format(Locale.ROOT, "%,d", group.getRecords()),
+                    ValueText.cell(group.getPrefix())));
+            print((belowTable ? "\n" : "") + table);
+        }
+    }
+
+    private void printTables(List<Rate> keys, List<Rate> groups, List<Rate> slots, double all) {
         if (keys.isEmpty()) {
             say(
                     all == 0
@@ -127,10 +165,28 @@ public final class KeyHotCommand extends KvctlCommand {
             }
             print(table + "\n");
         }
+        if (!groups.isEmpty()) {
+            Table table = new Table("BUCKET", "GETS/S", "WRITES/S", "QUERIES/S", "SHARE", "SLOT", "OWNERS", "GROUP");
+            groups.forEach(rate -> table.row(
+                    rate.entry.getBucket(),
+                    number(rate.gets),
+                    number(rate.writes),
+                    number(rate.queries),
+                    share(rate, all),
+                    rate.entry.getSlot(),
+                    owners(rate),
+                    ValueText.cell(rate.entry.getKey())));
+            print(table + "\n");
+        }
         if (!slots.isEmpty()) {
-            Table table = new Table("SLOT", "GETS/S", "WRITES/S", "SHARE", "OWNERS");
+            Table table = new Table("SLOT", "GETS/S", "WRITES/S", "SHARE", "OWNERS", "QUERIES/S").optional("QUERIES/S");
             slots.forEach(rate -> table.row(
-                    rate.entry.getSlot(), number(rate.gets), number(rate.writes), share(rate, all), owners(rate)));
+                    rate.entry.getSlot(),
+                    number(rate.gets),
+                    number(rate.writes),
+                    share(rate, all),
+                    owners(rate),
+                    rate.queries == 0 ? "-" : number(rate.queries)));
             print(table);
         }
     }
@@ -152,6 +208,13 @@ public final class KeyHotCommand extends KvctlCommand {
         subject.add("owners", Json.strings(rate.entry.getOwnersList()));
         subject.addProperty("getsPerSecond", rate.gets);
         subject.addProperty("writesPerSecond", rate.writes);
+        subject.addProperty("queriesPerSecond", rate.queries);
         return subject;
+    }
+
+    private static JsonObject json(LargeGroup group) {
+        JsonObject json = new Key(group.getPrefix()).json(group.getBucket());
+        json.addProperty("records", group.getRecords());
+        return json;
     }
 }

@@ -24,8 +24,15 @@ public final class KeySampler {
     /** Longer keys and names are refused by the node, and must not be kept. */
     private static final int LONGEST_BUCKET_NAME = 64;
 
+    /** What an operation does with its key. For a query, the key is its prefix. */
+    public enum Use {
+        GET,
+        WRITE,
+        QUERY
+    }
+
     /** @param operations that this sample stands for */
-    public record Sample(String bucket, Bytes key, boolean write, int operations) {}
+    public record Sample(String bucket, Bytes key, Use use, int operations) {}
 
     private final RandomSource random;
     private final ArrayDeque<List<Sample>> ended = new ArrayDeque<>();
@@ -37,15 +44,15 @@ public final class KeySampler {
         this.random = random;
     }
 
-    public void note(String bucket, Bytes key, boolean write) {
+    public void note(String bucket, Bytes key, Use use) {
         if (--untilNext == 0) {
-            take(bucket, key, write);
+            take(bucket, key, use);
         }
     }
 
-    private void take(String bucket, Bytes key, boolean write) {
+    private void take(String bucket, Bytes key, Use use) {
         if (key.length() <= Key.MAX_LENGTH && bucket.length() <= LONGEST_BUCKET_NAME) {
-            window.add(new Sample(bucket, key, write, stride));
+            window.add(new Sample(bucket, key, use, stride));
         }
         if (window.size() == WINDOW_SAMPLES) {
             thinOut();
@@ -59,7 +66,7 @@ public final class KeySampler {
         List<Sample> half = new ArrayList<>();
         for (int pair = 0; pair < window.size(); pair += 2) {
             Sample kept = window.get(pair + random.nextInt(2));
-            half.add(new Sample(kept.bucket, kept.key, kept.write, stride));
+            half.add(new Sample(kept.bucket, kept.key, kept.use, stride));
         }
         window = half;
     }

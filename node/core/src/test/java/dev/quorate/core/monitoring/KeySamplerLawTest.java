@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.monitoring.KeySampler.Sample;
+import dev.quorate.core.monitoring.KeySampler.Use;
 import dev.quorate.core.runtime.RandomSource;
 import java.util.List;
 import java.util.Random;
@@ -44,11 +45,11 @@ class KeySamplerLawTest {
     @Test
     void fewOperationsAreCountedExactly() {
         KeySampler sampler = sampler(1);
-        sampler.note("", WARM, true);
-        sampler.note("", HOT, false);
+        sampler.note("", WARM, Use.WRITE);
+        sampler.note("", HOT, Use.GET);
         sampler.endWindow();
-        sampler.note("", HOT, true);
-        assertThat(busiest(sampler)).containsExactly(new Busiest<>(HOT, 1, 1, 2), new Busiest<>(WARM, 0, 1, 1));
+        sampler.note("", HOT, Use.WRITE);
+        assertThat(busiest(sampler)).containsExactly(new Busiest<>(HOT, 1, 1, 0, 2), new Busiest<>(WARM, 0, 1, 0, 1));
     }
 
     /** The keys come in a cycle of 16, which a fixed stride would hit at the same place each time. */
@@ -58,7 +59,10 @@ class KeySamplerLawTest {
         forEachSeed(20, seed -> {
             KeySampler sampler = sampler(seed);
             for (int i = 0; i < KeySampler.ENDED_WINDOWS * perWindow; i++) {
-                sampler.note("", i % 4 == 1 ? HOT : i % 16 == 2 ? WARM : Bytes.utf8("k" + i), i % 4 == 1);
+                sampler.note(
+                        "",
+                        i % 4 == 1 ? HOT : i % 16 == 2 ? WARM : Bytes.utf8("k" + i),
+                        i % 4 == 1 ? Use.WRITE : Use.GET);
                 if ((i + 1) % perWindow == 0) {
                     sampler.endWindow();
                 }
@@ -74,7 +78,7 @@ class KeySamplerLawTest {
     @Test
     void aKeyIsForgottenAfterAMinute() {
         KeySampler sampler = sampler(1);
-        sampler.note("", HOT, false);
+        sampler.note("", HOT, Use.GET);
         for (int window = 0; window < KeySampler.ENDED_WINDOWS; window++) {
             sampler.endWindow();
         }
@@ -87,8 +91,8 @@ class KeySamplerLawTest {
     @Test
     void keysAndNamesThatAreTooLongAreNotKept() {
         KeySampler sampler = sampler(1);
-        sampler.note("", Bytes.owning(new byte[Key.MAX_LENGTH + 1]), false);
-        sampler.note("b".repeat(65), HOT, false);
+        sampler.note("", Bytes.owning(new byte[Key.MAX_LENGTH + 1]), Use.GET);
+        sampler.note("b".repeat(65), HOT, Use.GET);
         assertThat(sampler.samples()).isEmpty();
     }
 }

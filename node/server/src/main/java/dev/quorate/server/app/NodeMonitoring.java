@@ -10,6 +10,7 @@ import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.admin.MonitoringGrpcService;
 import dev.quorate.server.grpc.monitoring.ClusterPoll;
 import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.grpc.monitoring.LargeGroups;
 import dev.quorate.server.grpc.monitoring.LimpHistory;
 import dev.quorate.server.grpc.monitoring.NodeReport;
 import dev.quorate.server.grpc.peer.ClusterSettings;
@@ -34,9 +35,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Wires what operators watch: metrics, the page, the load of the cluster and hot keys. Its answers are asked for on the first loop. */
+/** Wires what operators watch: metrics, the page, the load of the cluster, hot keys and large groups. Its answers are asked for on the first loop. */
 final class NodeMonitoring {
     private static final long IDLE_SECONDS = 10;
 
@@ -47,6 +49,7 @@ final class NodeMonitoring {
     private final NodeMetrics metrics;
     // By loop.
     private final List<HotKeys> hotKeys;
+    private final List<LargeGroups> largeGroups;
     private final ClusterPoll poll;
 
     /** Apart from the other, whose first answer would else be the cached one of a node that starts. */
@@ -71,6 +74,9 @@ final class NodeMonitoring {
         this.limps = new LimpHistory(context.clock(), metrics.ofLoop(Loops.FIRST));
         this.metrics = metrics;
         this.hotKeys = core.shards().stream().map(HotKeys::new).toList();
+        this.largeGroups = IntStream.range(0, core.shards().size())
+                .mapToObj(loop -> new LargeGroups(core.shards().get(loop).replica(), metrics.ofLoop(loop)))
+                .toList();
         NodeReport report = new NodeReport(cluster.node(), core, metrics, meter);
         this.poll = new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
         this.pollOfStart =
@@ -103,7 +109,8 @@ final class NodeMonitoring {
     }
 
     BindableService service() {
-        return new MonitoringGrpcService(poll, hotKeys, context.loop().loops(), context.defects());
+        return new MonitoringGrpcService(
+                poll, hotKeys, largeGroups, context.loop().loops(), context.defects());
     }
 
     /** Answers the polls of other members that arrive at a loop, and passes all other requests on. */

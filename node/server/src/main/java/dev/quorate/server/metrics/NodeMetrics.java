@@ -20,6 +20,7 @@ public final class NodeMetrics {
             "hint_oldest_seconds",
             "hint_passes",
             "hint_senders",
+            "largest_leaf_records",
             "link_buckets_not_carried",
             "link_clock_offset_millis",
             "link_lag_seconds",

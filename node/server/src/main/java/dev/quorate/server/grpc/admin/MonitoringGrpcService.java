@@ -10,6 +10,7 @@ import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.monitoring.ClusterPoll;
 import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.grpc.monitoring.LargeGroups;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -18,14 +19,17 @@ import java.util.List;
 public final class MonitoringGrpcService extends MonitoringServiceGrpc.MonitoringServiceImplBase {
     private final ClusterPoll poll;
     private final List<HotKeys> hotKeys;
+    private final List<LargeGroups> largeGroups;
     private final Loops loops;
     private final Defects defects;
 
-    /** @param hotKeys by loop */
-    public MonitoringGrpcService(ClusterPoll poll, List<HotKeys> hotKeys, Loops loops, Defects defects) {
+    /** Both lists are by loop. */
+    public MonitoringGrpcService(
+            ClusterPoll poll, List<HotKeys> hotKeys, List<LargeGroups> largeGroups, Loops loops, Defects defects) {
         this.loops = loops;
         this.poll = poll;
         this.hotKeys = hotKeys;
+        this.largeGroups = largeGroups;
         this.defects = defects;
     }
 
@@ -44,6 +48,19 @@ public final class MonitoringGrpcService extends MonitoringServiceGrpc.Monitorin
     public void getHotKeys(GetHotKeysRequest request, StreamObserver<GetHotKeysResponse> observer) {
         loops.ask(
                 loop -> hotKeys.get(loop).samples(),
-                samples -> Answers.send(observer, hotKeys.get(Loops.FIRST).report(samples)));
+                samples -> addLargeGroups(Loops.FIRST, hotKeys.get(Loops.FIRST).report(samples), observer));
+    }
+
+    /** Of this loop and all later ones, in turn, so that one call reads one page at a time. */
+    private void addLargeGroups(
+            int loop, GetHotKeysResponse.Builder report, StreamObserver<GetHotKeysResponse> observer) {
+        if (loop == loops.count()) {
+            Answers.send(observer, report.build());
+            return;
+        }
+        // A damaged block must not hide the hot keys. Storage reports it by itself.
+        NettyEventLoop.escalateErrorOf(loops.call(loop, largeGroups.get(loop)::find)
+                .whenComplete((found, unreadable) ->
+                        addLargeGroups(loop + 1, found == null ? report : report.addAllLargeGroups(found), observer)));
     }
 }

@@ -152,6 +152,7 @@ public final class NodeReport {
                     "The node's memory, or its limit of open files or memory maps, is too low for its data.",
                     "kvctl node status"));
         }
+        LargeGroups.problem(metrics).ifPresent(load::addProblems);
         if (metrics.value("storage_conversion_waits") > 0) {
             load.addProblems(Overview.condition(
                     "The conversion of the node's data into sorted runs is waiting.", "kvctl node status"));

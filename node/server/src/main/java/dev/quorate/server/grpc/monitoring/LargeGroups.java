@@ -1,0 +1,88 @@
+package dev.quorate.server.grpc.monitoring;
+
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.LeafSums;
+import dev.quorate.proto.admin.v1.GetHotKeysResponse.LargeGroup;
+import dev.quorate.proto.admin.v1.Problem;
+import dev.quorate.server.metrics.NodeMetrics;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Finds the largest groups of one event loop. All records of a group lie in one leaf of the hash tree, and the tree counts the records of each leaf, so
+ * noticing a large group reads nothing from disk. Only naming it does. Confined to the event loop.
+ */
+public final class LargeGroups {
+    private static final String GAUGE = "largest_leaf_records";
+
+    /** Repair compares a whole leaf when one of its records differs, which takes 20 seconds for so many at the default rate. */
+    private static final int TOO_MANY_RECORDS = 1_000_000;
+
+    private static final int LEAST_LISTED_RECORDS = 1_000;
+    private static final int LISTED = 5;
+
+    private record CountedLeaf(int number, int records) {}
+
+    private final LocalReplica local;
+
+    /** @param metrics of the replica's loop */
+    public LargeGroups(LocalReplica local, Metrics metrics) {
+        this.local = local;
+        metrics.gauge(
+                GAUGE,
+                "Records in the fullest leaf of the hash tree, which bounds the largest group; 0 below 1000, and if no bucket has a separator",
+                () -> fullestLeaves().stream()
+                        .mapToInt(CountedLeaf::records)
+                        .max()
+                        .orElse(0));
+    }
+
+    /** For the page, which names no key. */
+    static Optional<Problem.Builder> problem(NodeMetrics metrics) {
+        return metrics.value(GAUGE) > TOO_MANY_RECORDS
+                ? Optional.of(Overview.condition(
+                        "A partition key has over a million keys, which slows their repair. Divide it, for example by month.",
+                        "kvctl key hot"))
+                : Optional.empty();
+    }
+
+    /** The same problem for the status of a node. */
+    public static Optional<String> warning(NodeMetrics metrics) {
+        return problem(metrics).map(problem -> problem.getText() + " To see its name: " + problem.getNext());
+    }
+
+    /** Reads the fullest leaves one after another. */
+    public CompletionStage<List<LargeGroup>> find() {
+        List<LargeGroup> found = new ArrayList<>();
+        CompletionStage<Void> read = CompletableFuture.completedFuture(null);
+        for (CountedLeaf leaf : fullestLeaves()) {
+            read = read.thenCompose(before -> new LeafSurvey(local, leaf.number, leaf.records).largestGroup())
+                    .thenAccept(largest -> largest.filter(group -> group.getRecords() >= LEAST_LISTED_RECORDS)
+                            .ifPresent(found::add));
+        }
+        return read.thenApply(all -> List.copyOf(found));
+    }
+
+    /** In falling order. */
+    private List<CountedLeaf> fullestLeaves() {
+        List<CountedLeaf> fullest = new ArrayList<>();
+        if (local.keyspace().buckets().stream().anyMatch(Bucket::isGrouped)) {
+            local.tree().visit(0, LeafSums.LEAVES, (leaf, xor, count) -> {
+                if (count >= (fullest.size() < LISTED ? LEAST_LISTED_RECORDS : fullest.get(LISTED - 1).records + 1)) {
+                    fullest.add(new CountedLeaf(leaf, count));
+                    fullest.sort(Comparator.comparingInt(CountedLeaf::records).reversed());
+                    if (fullest.size() > LISTED) {
+                        fullest.remove(LISTED);
+                    }
+                }
+            });
+        }
+        return fullest;
+    }
+}
