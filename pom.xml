@@ -271,7 +271,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -286,7 +286,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,11 +42,21 @@ class NamedCommandTest {
     @ParameterizedTest
     @MethodSource("commands")
     void everyCommandShowsTheSameHelp(String command) {
-        for (String arguments : new String[] {command + " --help", "-o json " + command + " -h", "--help " + command}) {
-            Run expected = wholeTree(arguments.split(" "));
-            assertThat(expected.out()).startsWith("Usage: kvctl ");
-            assertThat(kvctl(arguments.split(" "))).isEqualTo(expected);
-        }
+        assertSameHelp(command + " --help");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("commands")
+    void optionsBeforeTheCommandDoNotChangeThat(String command) {
+        assertSameHelp("-o json " + command + " -h");
+        assertSameHelp("--help " + command);
+    }
+
+    private static void assertSameHelp(String arguments) {
+        Run expected = wholeTree(arguments.split(" "));
+        assertThat(expected.out()).startsWith("Usage: kvctl ");
+        assertThat(kvctl(arguments.split(" "))).isEqualTo(expected);
     }
 
     @ParameterizedTest

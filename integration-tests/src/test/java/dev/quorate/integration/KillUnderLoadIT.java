@@ -42,7 +42,7 @@ final class KillUnderLoadIT {
                 ClusterNode victim = cluster.node(1 + random.nextInt(3));
                 trial.phase(victim.id() + " killed", Tolerance.few(FAILURES_ALLOWED_FOR));
                 victim.kill();
-                trial.goOn(LOAD_WHILE_DOWN);
+                trial.serveThrough(LOAD_WHILE_DOWN);
                 trial.phase(victim.id() + " starts");
                 victim.start();
                 cluster.awaitReady();

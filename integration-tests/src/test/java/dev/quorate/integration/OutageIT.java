@@ -31,7 +31,7 @@ final class OutageIT {
             trial.goOn(SHORTLY);
             trial.phase("n2 paused", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.pause();
-            trial.goOn(Duration.ofSeconds(8));
+            trial.serveThrough(Duration.ofSeconds(8));
             trial.phase("n2 resumed", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.resume();
             cluster.awaitReady();
@@ -39,7 +39,7 @@ final class OutageIT {
 
             trial.phase("n2 killed", Tolerance.few(FAILURES_ALLOWED_FOR));
             node.kill();
-            trial.goOn(DEAD);
+            trial.serveThrough(DEAD);
             trial.phase("n2 starts");
             node.start();
             cluster.awaitReady();

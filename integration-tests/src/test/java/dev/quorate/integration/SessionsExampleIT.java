@@ -82,11 +82,13 @@ final class SessionsExampleIT {
                         .filter(workers -> workers.size() > 1)
                         .count();
                 assertThat(shared).as("sessions that several workers changed").isGreaterThan(sessions.size() / 2);
+                int repeated = sessions.stream().mapToInt(Shopper::repeatedAdds).sum();
+                assertThat(repeated)
+                        .as("adds that were repeated, and whose items may therefore return")
+                        .isLessThan(sessions.stream().mapToInt(Shopper::adds).sum() / 4);
                 System.out.printf(
                         "SessionsExampleIT: %d sessions, %d changed by several workers, %d adds repeated%n",
-                        sessions.size(),
-                        shared,
-                        sessions.stream().mapToInt(Shopper::repeatedAdds).sum());
+                        sessions.size(), shared, repeated);
             } catch (Exception | AssertionError failure) {
                 throw new AssertionError(failure + "\nThe log of the shop:\n" + shop.log(), failure);
             }

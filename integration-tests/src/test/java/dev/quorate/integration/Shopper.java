@@ -84,6 +84,10 @@ final class Shopper {
         return cookie;
     }
 
+    int adds() {
+        return itemsAdded;
+    }
+
     int repeatedAdds() {
         return addedRepeatedly.size();
     }

@@ -59,7 +59,7 @@ final class SplitIT {
         trial.goOn(Duration.ofSeconds(2));
         trial.phase("n1 to n3 and n4, n5 cut off from each other", Tolerance.few(UNTIL_NOTICED));
         cluster.links().cut(THREE, TWO);
-        trial.goOn(CUT);
+        trial.serveThrough(CUT);
         await("n1 has noticed the cut")
                 .atMost(SOON)
                 .until(() -> cluster.node(1).unreachableBecause("n4").isPresent());

@@ -35,6 +35,7 @@ final class Trial implements AutoCloseable {
     private final String name;
     private final Cluster cluster;
     private final Load load;
+    private final int clients;
     private final List<Phase> phases = new ArrayList<>();
     private final long beganNanos = System.nanoTime();
     private long slowestNanos;
@@ -42,10 +43,11 @@ final class Trial implements AutoCloseable {
     /** A time with one fault or none. */
     private record Phase(String what, Tolerance tolerance, long beganNanos, long operationsBefore) {}
 
-    private Trial(String name, Cluster cluster, Load load) {
+    private Trial(String name, Cluster cluster, Load load, int clients) {
         this.name = name;
         this.cluster = cluster;
         this.load = load;
+        this.clients = clients;
     }
 
     /** With clients that know all nodes. */
@@ -89,7 +91,7 @@ final class Trial implements AutoCloseable {
             prepared.run();
             Load load =
                     Load.start(seeds.stream().map(cluster::seeds).toList(), cluster::authorize, clients, TIMEOUT, SEED);
-            Trial trial = new Trial(name, cluster, load);
+            Trial trial = new Trial(name, cluster, load, clients);
             Thread.sleep(WARM_UP.toMillis());
             load.forgetFailures();
             trial.phase("quiet");
@@ -122,6 +124,16 @@ final class Trial implements AutoCloseable {
     void goOnFor(int operations) {
         long enough = load.operations() + operations;
         await(operations + " more operations").atMost(Duration.ofSeconds(60)).until(() -> load.operations() >= enough);
+    }
+
+    /**
+     * Goes on for at least so long, and until the clients have completed twenty operations each on average. Clients that hang while a fault lasts thus
+     * run into more timeouts than are tolerated, and cannot simply outwait it.
+     */
+    void serveThrough(Duration duration) throws InterruptedException {
+        long enough = load.operations() + 20L * clients;
+        goOn(duration);
+        goOnFor((int) Math.max(0, enough - load.operations()));
     }
 
     void goOn(Duration duration) throws InterruptedException {

@@ -13,6 +13,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         encoder.setPattern(
                 "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\", UTC} %-5level %property{node} %logger{0}: %escaped%n%rEx");
         encoder.start();
-        // Not System.err: other threads would wait for its lock while this one waits for a reader.
-        LogWriter appender = new LogWriter(encoder, new FileOutputStream(FileDescriptor.err));
+        LogWriter appender = new LogWriter(encoder, standardError());
         appender.setContext(context);
         appender.start();
         writer = appender;
@@ -61,6 +61,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("audit").setLevel(Level.INFO);
         ForwardedLog.install();
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /**
+     * Not {@code System.err}, since other threads would wait for its lock while the log waits for a reader. Only a program that replaces that stream to
+     * collect the lines, as a test runner does, asks for it.
+     */
+    private static OutputStream standardError() {
+        return Boolean.getBoolean("quorate.log.toSystemErr") ? System.err : new FileOutputStream(FileDescriptor.err);
     }
 
     /** From here on lines carry the node's id, and those below the level are left out. */
