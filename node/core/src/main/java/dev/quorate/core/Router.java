@@ -12,6 +12,7 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -134,6 +135,11 @@ public final class Router {
     /** One page. This loop coordinates it, whichever shards have its keys. */
     public CompletionStage<Result<ClientScan.ScanAnswer>> scan(ClientScan scan, @Nullable Duration timeout) {
         return own.scan(scan, this::onPeerRequest, timeout);
+    }
+
+    /** One page. This loop coordinates it, whichever shard has its group. */
+    public CompletionStage<Result<ClientQuery.QueryAnswer>> query(ClientQuery query, @Nullable Duration timeout) {
+        return own.query(query, this::onPeerRequest, timeout);
     }
 
     /** One page of a change feed. This loop coordinates it. */

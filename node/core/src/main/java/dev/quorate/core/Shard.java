@@ -22,6 +22,7 @@ import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -299,6 +300,10 @@ public final class Shard {
 
     CompletionStage<Result<ClientScan.ScanAnswer>> scan(ClientScan scan, OwnNode own, @Nullable Duration timeout) {
         return admitted(timeout, (left, done) -> coordinator.scan(scan, own, left, done));
+    }
+
+    CompletionStage<Result<ClientQuery.QueryAnswer>> query(ClientQuery query, OwnNode own, @Nullable Duration timeout) {
+        return admitted(timeout, (left, done) -> coordinator.query(query, own, left, done));
     }
 
     CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(

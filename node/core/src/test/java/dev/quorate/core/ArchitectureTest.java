@@ -67,6 +67,7 @@ class ArchitectureTest {
             COORDINATION + ".write",
             COORDINATION + ".linearizable",
             COORDINATION + ".scan",
+            COORDINATION + ".query",
             COORDINATION + ".feed",
             COORDINATION);
 

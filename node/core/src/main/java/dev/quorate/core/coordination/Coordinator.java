@@ -2,6 +2,7 @@ package dev.quorate.core.coordination;
 
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
+import dev.quorate.core.coordination.query.QueryCoordinator;
 import dev.quorate.core.coordination.quorum.AnswerSize;
 import dev.quorate.core.coordination.quorum.Fallbacks;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
@@ -25,6 +26,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -39,6 +41,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ClockGate;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
+import dev.quorate.core.replica.QueryPages;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.PreferenceList;
@@ -73,6 +76,8 @@ public final class Coordinator {
     private final WriteCoordinator writes;
     private final RegisterCoordinator registers;
     private final ScanCoordinator scans;
+    private final QueryCoordinator queries;
+    private final QueryPages queryPages;
     private final Forwarder forwarder;
     private final OwnerRanking ranking;
     private final QuietOwners quietOwners;
@@ -114,6 +119,8 @@ public final class Coordinator {
         monitor.onTick(registers::review);
         this.scans =
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
+        this.queries = new QueryCoordinator(local, gate, capacity, quorums, reads, registers, forwarder, ranking);
+        this.queryPages = new QueryPages(local, capacity, replicaSide.rescue());
         this.asFallback =
                 node.metrics().counter("coordinated_for_owners_total", "Operations coordinated for unreachable owners");
         this.staleRing = node.metrics().counter("stale_ring_total", "Requests refused: outdated ring");
@@ -174,6 +181,14 @@ public final class Coordinator {
     public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ClientScan.ScanAnswer>> done) {
         if (!refusesUntimed(!node.time().isKnown(), done)) {
             scans.scan(scan, own, timeout, done);
+        }
+    }
+
+    /** @param own the group may belong to another shard */
+    public void query(
+            ClientQuery query, OwnNode own, Duration timeout, Consumer<Result<ClientQuery.QueryAnswer>> done) {
+        if (!refusesUntimed(!node.time().isKnown(), done)) {
+            queries.query(query, own, timeout, done);
         }
     }
 
@@ -397,6 +412,8 @@ public final class Coordinator {
             replicaSide.replicate(replicate, hash, answer);
         } else if (request instanceof PeerRequest.Read read) {
             replicaSide.read(read, hash, answer);
+        } else if (request instanceof PeerRequest.QueryPage page) {
+            queryPages.read(page, hash, answer);
         } else if (request instanceof PeerRequest.Vote vote) {
             registers.vote(vote, hash, answer);
         } else if (request instanceof PeerRequest.Inspect inspect) {

@@ -39,6 +39,11 @@ public record GetCommand(
         this(key, r, pr, mode, false, 0);
     }
 
+    /** The same read of another key in the same bucket. */
+    public GetCommand of(Key other) {
+        return new GetCommand(other, r, pr, mode, localQuorum, touchMillis, level, blockingRepair);
+    }
+
     /** Rounded up. */
     public int touchSeconds() {
         return (int) ExpiryTimes.wholeSeconds(touchMillis);

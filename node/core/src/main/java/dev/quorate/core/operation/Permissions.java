@@ -24,6 +24,10 @@ public final class Permissions {
         return user.mayRead(bucket == null ? Right.ALL_BUCKETS : bucket, scan.prefix());
     }
 
+    public static boolean allow(User user, ClientQuery query) {
+        return user.mayRead(query.bucket(), query.prefix());
+    }
+
     public static boolean allow(User user, ClientChanges changes) {
         return user.mayRead(changes.bucket(), changes.prefix());
     }

@@ -175,7 +175,7 @@ final class PeerHealth {
 
     /** A request went out. */
     void asked(Health peer, long operationId, PeerRequest request) {
-        if (request instanceof PeerRequest.Read) {
+        if (request instanceof PeerRequest.Read || request instanceof PeerRequest.QueryPage) {
             lastRead = peer.id;
             lastReadAtNanos = comparedAtNanos;
             if (!peer.pace.isTiming()) {

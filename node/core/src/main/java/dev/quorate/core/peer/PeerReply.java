@@ -33,13 +33,21 @@ public sealed interface PeerReply {
         return Objects.toString(refusal(), "unexpected answer");
     }
 
-    /** The size of the values in an answer to a read, a scan or a vote; 0 for other answers. */
+    /** The size of the values in an answer to a read, a scan, a query or a vote; 0 for other answers. */
     default long valueBytes() {
         return 0;
     }
 
     private static long bytesOf(@Nullable VersionedObject object) {
         return object == null ? 0 : object.valueBytes();
+    }
+
+    private static long bytesOf(List<KeyedObject> records) {
+        long bytes = 0;
+        for (KeyedObject record : records) {
+            bytes += record.object().valueBytes();
+        }
+        return bytes;
     }
 
     /** To {@link PeerRequest.Replicate}: the object is merged into the replica's record, durably. */
@@ -52,9 +60,19 @@ public sealed interface PeerReply {
     record PageScanned(List<KeyedObject> records, KeyHash coveredTo) implements PeerReply {
         @Override
         public long valueBytes() {
-            return records.stream()
-                    .mapToLong(record -> bytesOf(record.object()))
-                    .sum();
+            return bytesOf(records);
+        }
+    }
+
+    /**
+     * To {@link PeerRequest.QueryPage}, in the direction of the query.
+     *
+     * @param coveredTo the whole key up to which the records are complete; empty if they are so to the end of the range
+     */
+    record GroupListed(List<KeyedObject> records, Bytes coveredTo) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return bytesOf(records);
         }
     }
 

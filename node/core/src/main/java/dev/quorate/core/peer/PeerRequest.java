@@ -268,6 +268,32 @@ public sealed interface PeerRequest {
             implements PeerRequest {}
 
     /**
+     * Send the records of one group from the start of a range, in the order of their sort keys, ended ones included. The hash of a group's key is the
+     * hash of the group, so the request finds its owners and its event loop like one about a single key.
+     *
+     * @param key the partition key with the separator
+     * @param from the lowest sort key
+     * @param endExclusive the first sort key above the range; null for the end of the group
+     * @param reverse begin with the highest key
+     * @param keysOnly leave out the bytes of values
+     * @param durable later reads rely on the answer, so the receiver sends it only when no crash can undo its records
+     * @param maxEntries of the table {@code order}, at most {@link #MAX_ENTRIES}
+     */
+    record QueryPage(
+            Key key,
+            long rowEpoch,
+            Bytes from,
+            @Nullable Bytes endExclusive,
+            boolean reverse,
+            boolean keysOnly,
+            boolean durable,
+            int maxEntries)
+            implements Keyed {
+        /** Reading, merging and signing more at once would hold other clients up for milliseconds. */
+        public static final int MAX_ENTRIES = 192;
+    }
+
+    /**
      * Send the matching entries of the change log after a position, with the present records of their keys.
      *
      * @param sinceRing of the bucket's feed

@@ -116,6 +116,11 @@ public final class Keyspace {
         return hasher.hash(key, separatorOf(key));
     }
 
+    /** The same for a key whose group is known, which saves hashing that again for each key of a query. */
+    public KeyHash hashIn(KeyHash group, Key key) {
+        return hasher.hash(key).inGroup(group);
+    }
+
     /** The hash under which the table {@code order} lists a group. The hashes of the group's keys begin with its first four bytes. */
     public KeyHash groupHash(GroupedKey key) {
         return hasher.hash(key.group());

@@ -30,12 +30,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads pages of this replica for scans, when the throttle allows it. Confined to the event loop. */
 public final class ScanPages {
 
     private static final int MAX_WAITING = 512;
-    private static final int PAGE_BYTES = 256 << 10;
+
+    /** Of the records in one answer, unless the first is larger. */
+    static final int PAGE_BYTES = 256 << 10;
 
     /** Records that are read even for a small page, since most may not match. */
     private static final int FEWEST_READ = 128;
@@ -134,26 +137,30 @@ public final class ScanPages {
         });
     }
 
-    /** Whether this node may lack a write that an owner under the sender's row has acknowledged. If so, the refusal has been sent. */
+    /** If so, the refusal has been sent. */
     private boolean refuses(PeerRequest.ScanPage request, Consumer<PeerReply> answer) {
+        PeerReply.Refusal refusal =
+                refusal(local, request.bucketId(), new HashRange(request.first(), request.last()), request.rowEpoch());
+        if (refusal != null) {
+            answer.accept(new PeerReply.Refused(refusal));
+        }
+        return refusal != null;
+    }
+
+    /** Null unless this node may lack a write in the range that an owner under the sender's row has acknowledged. */
+    static PeerReply.@Nullable Refusal refusal(LocalReplica local, int bucketId, HashRange range, long theirRowEpoch) {
         Ownership ownership = local.ownership();
-        int slot = ownership.slot(request.first());
-        long rowEpoch = ownership.rowEpoch(request.first());
-        boolean complete = rowEpoch == request.rowEpoch()
-                && slot == ownership.slot(request.last())
+        int slot = ownership.slot(range.first());
+        long rowEpoch = ownership.rowEpoch(range.first());
+        boolean complete = rowEpoch == theirRowEpoch
+                && slot == ownership.slot(range.last())
                 && ownership.owns(slot)
                 && !local.recovering().mayLackAny(slot)
                 && local.moving().proxyOf(slot) == null;
         if (!complete) {
-            answer.accept(new PeerReply.Refused(
-                    request.rowEpoch() < rowEpoch ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY));
-            return true;
+            return theirRowEpoch < rowEpoch ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY;
         }
-        boolean lost = local.lost().affects(request.bucketId(), new HashRange(request.first(), request.last()));
-        if (lost) {
-            answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
-        }
-        return lost;
+        return local.lost().affects(bucketId, range) ? PeerReply.Refusal.CORRUPT : null;
     }
 
     private PeerReply matching(PeerRequest.ScanPage request, Storage.Page page) {
@@ -198,7 +205,7 @@ public final class ScanPages {
                         key.bytes().unsafeArray(), 0, length, request.prefix().unsafeArray(), 0, length);
     }
 
-    private static Sibling withoutValue(Sibling sibling) {
+    static Sibling withoutValue(Sibling sibling) {
         if (sibling.kind() == Sibling.Content.REGISTER) {
             return RegisterState.withoutValue(sibling);
         }

@@ -16,6 +16,8 @@ public final class WorkMeter {
     // A read is 1 unit and 0.3 for each KiB; a write is 3 units and 2 for each KiB.
     private static final int READ_PARTS = PARTS;
     private static final int READ_BYTE_PARTS = 3;
+    // A key in the page of a query needs a look-up as a read does, but no message of its own.
+    private static final int LISTED_KEY_PARTS = PARTS / 4;
     private static final int WRITE_PARTS = 3 * PARTS;
     private static final int WRITE_BYTE_PARTS = 20;
 
@@ -40,6 +42,11 @@ public final class WorkMeter {
     /** One replica has read values of this size. */
     public void read(KeyHash hash, long bytes) {
         add(hash, READ_PARTS + READ_BYTE_PARTS * bytes);
+    }
+
+    /** One replica has read so many keys of a group for a query, with records of this size together. */
+    public void listed(KeyHash group, int keys, long bytes) {
+        add(group, READ_PARTS + (long) LISTED_KEY_PARTS * keys + READ_BYTE_PARTS * bytes);
     }
 
     /** So many replicas write values of this size. */

@@ -2,6 +2,7 @@ package dev.quorate.server.access;
 
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Permissions;
@@ -106,6 +107,11 @@ public final class Credential {
         return known != null && Permissions.allow(known, scan)
                 ? null
                 : denial("scan", false, bucket == null ? Right.ALL_BUCKETS : bucket);
+    }
+
+    public @Nullable Denial objectionTo(ClientQuery query) {
+        User known = user();
+        return known != null && Permissions.allow(known, query) ? null : denial("query", false, query.bucket());
     }
 
     public @Nullable Denial objectionTo(ClientChanges changes) {

@@ -523,8 +523,9 @@ public final class StatusMapping {
                                         : " value(s). Nothing was written."));
             case WRONG_BUCKET_TYPE ->
                 refused("Bucket" + d.in(" ", "bucket", "") + d.in(" of the type ", "type", "") + " does not allow "
-                        + d.or("call", "this call") + ". Nothing was done: use a bucket of the type "
-                        + d.or("fitting_type", "that fits") + "; see 'kvctl bucket create --help'.");
+                        + d.or("call", "this call") + d.in(", because ", "cause", "") + ". Nothing was done: "
+                        + d.or("advice", "use a bucket of the type " + d.or("fitting_type", "that fits"))
+                        + "; see 'kvctl bucket create --help'.");
             case CURSOR_EXPIRED ->
                 refused(
                         "The cursor has expired" + d.in(": ", "cause", "")

@@ -59,6 +59,9 @@ final class LevelWitness {
         if (ofFeeds && !ring.latest().allows(Feature.CHANGES)) {
             violated(message.from() + " sent " + request + " below the level of change feeds");
         }
+        if (request instanceof PeerRequest.QueryPage && !ring.latest().allows(Feature.GROUPS)) {
+            violated(message.from() + " sent " + request + " below the level of groups");
+        }
         if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
             violated(message.from() + " forwarded a local quorum at level "
                     + ring.latest().level());

@@ -101,10 +101,15 @@ public final class TestStorage implements Storage {
     }
 
     public void releaseReads() {
+        takeHeldReads().run();
+    }
+
+    /** Holds no more reads. Those that are held complete when the result is run. */
+    public Runnable takeHeldReads() {
         readsHeld = false;
         List<Runnable> due = List.copyOf(heldReads);
         heldReads.clear();
-        due.forEach(Runnable::run);
+        return () -> due.forEach(Runnable::run);
     }
 
     /** From now on each read throws, or none. */
@@ -163,7 +168,11 @@ public final class TestStorage implements Storage {
 
     /** The same, and a merge meets the block at once. */
     public void findDamagedBlock() {
-        damageBlock();
+        findDamagedBlock(new HashRange(KeyHash.LOWEST, KeyHash.HIGHEST));
+    }
+
+    public void findDamagedBlock(HashRange span) {
+        damageBlock(span);
         storage.merge();
     }
 

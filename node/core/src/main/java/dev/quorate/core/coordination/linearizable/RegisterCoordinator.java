@@ -99,21 +99,11 @@ public final class RegisterCoordinator {
         forwarder.getInOrder(command, owners, timeout, (left, then) -> getHere(command, hash, left, then), done);
     }
 
-    /** For a scan, whose keys may belong to other shards of this node. */
+    /** For a scan or a query, whose keys may belong to other shards of this node. */
     public void getForScan(Key key, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
         List<NodeId> owners = local.ownership().owners(key, local.keyspace().hash(key));
         GetCommand command = new GetCommand(key, owners.size() / 2 + 1, 0, Mode.STRICT);
-        PeerRequest request = new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW);
-        Forwarder.OwnTurn<GetAnswer> here = (left, then) -> node.ask(
-                node.self(),
-                own,
-                request,
-                left,
-                reply -> then.accept(
-                        reply instanceof PeerReply.ForwardedGet get
-                                ? get.result()
-                                : Result.failed(
-                                        Failure.of(Failure.Kind.NODE_STARTING).with("node", node.self()))));
+        Forwarder.OwnTurn<GetAnswer> here = (left, then) -> forwarder.getAtOwnShard(command, own, left, then);
         forwarder.getInOrder(command, owners, timeout, here, done);
     }
 

@@ -68,8 +68,6 @@ final class ReadAttempt {
         }
     }
 
-    private static final Duration WATCH_INTERVAL = Duration.ofMillis(25);
-
     private final ReadCoordinator coordinator;
     private final LocalReplica local;
     private final NodeContext node;
@@ -170,7 +168,7 @@ final class ReadAttempt {
     }
 
     private void watchLater() {
-        hedge = node.timers().after(WATCH_INTERVAL, this::watch);
+        hedge = node.timers().after(ReadCoordinator.WATCH_INTERVAL, this::watch);
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
@@ -29,6 +30,9 @@ import java.util.function.Consumer;
 public final class ReadCoordinator {
     /** Limit for unused hedges that are saved up. */
     static final double HEDGE_BURST = 32;
+
+    /** How often a read that is late looks whether its replicas still answer. */
+    public static final Duration WATCH_INTERVAL = Duration.ofMillis(25);
 
     // Used by all attempts.
     final LocalReplica local;
@@ -70,7 +74,7 @@ public final class ReadCoordinator {
         this.repair = new ReadRepair(local, replicaSide);
         this.fallbacks = fallbacks;
         this.quorums = quorums;
-        this.hedges = new TokenBucket(local.config().hedgeBudget() == 0 ? 0 : HEDGE_BURST);
+        this.hedges = hedgeBudget(local.config());
         Metrics metrics = local.node().metrics();
         this.reads = metrics.counter("reads_coordinated_total", "Reads coordinated");
         this.hedged = metrics.counter("reads_hedged_total", "Slow reads that asked another owner");
@@ -80,6 +84,11 @@ public final class ReadCoordinator {
         this.waited = metrics.counter("reads_waited_for_repair_total", "Reads that waited for a repair");
         this.refused = metrics.counter("reads_refused_for_size_total", "Reads refused: no memory for the values");
         this.stale = metrics.counter("reads_stale_replica_total", "Answers of stale replicas");
+    }
+
+    /** Each read adds its share of a hedge to the budget, and each hedge takes one. */
+    public static TokenBucket hedgeBudget(ReplicationConfig config) {
+        return new TokenBucket(config.hedgeBudget() == 0 ? 0 : HEDGE_BURST);
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */

@@ -92,11 +92,15 @@ public final class ClientGate {
     public Bucket bucket(String name) throws RefusedException {
         Bucket bucket = keyspace.bucket(name);
         if (bucket == null) {
-            throw new RefusedException(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
-                    .with("bucket", name)
-                    .with("buckets", keyspace.names()));
+            throw new RefusedException(notFound(name));
         }
         return bucket;
+    }
+
+    public Failure notFound(String bucketName) {
+        return Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
+                .with("bucket", bucketName)
+                .with("buckets", keyspace.names());
     }
 
     public Key key(Bucket bucket, Bytes bytes) throws RefusedException {

@@ -13,6 +13,7 @@ import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -81,6 +82,21 @@ public final class Forwarder {
                         done,
                         reply -> reply instanceof PeerReply.ForwardedGet get ? get.result() : null)
                 .begin(null);
+    }
+
+    /** Has this node coordinate a read of a scan or a query, whose key may belong to another of its shards. */
+    public void getAtOwnShard(GetCommand command, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        node.ask(
+                node.self(),
+                own,
+                new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW),
+                timeout,
+                reply -> done.accept(
+                        reply instanceof PeerReply.ForwardedGet get
+                                ? get.result()
+                                : Result.failed(
+                                        Failure.of(reply == null ? Failure.Kind.QUORUM_NOT_MET : Hop.kindOf(reply))
+                                                .with("node", node.self()))));
     }
 
     public void write(WriteCommand command, List<NodeId> owners, Duration timeout, Consumer<Result<WriteAnswer>> done) {

@@ -3,20 +3,18 @@ package dev.quorate.core.coordination.scan;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
 import dev.quorate.core.coordination.request.ClientGate;
+import dev.quorate.core.coordination.request.PageEntries;
+import dev.quorate.core.coordination.request.PageRetries;
 import dev.quorate.core.coordination.request.TypeChecks;
 import dev.quorate.core.coordination.scan.SlotScan.ScanQuorum;
 import dev.quorate.core.coordination.scan.SlotScan.SlotPage;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientScan.ScanAnswer;
-import dev.quorate.core.operation.ClientScan.ScannedKey;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.GetCommand.GetAnswer;
-import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.OwnNode;
@@ -30,26 +28,20 @@ import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ScanToken;
-import dev.quorate.core.version.Sibling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers one page of a scan. It goes through the slots in the order of the hashes, and its whole state is the next hash: so any node continues a scan,
  * also after slots have moved or were split. Confined to the event loop.
  */
 public final class ScanCoordinator {
-    private static final int PAGE_BYTES = 1 << 20;
-    private static final Duration PAGE_TIME = Duration.ofMillis(200);
-
     /** Merging and signing a whole page at once would hold other clients up for milliseconds. */
     private static final int KEYS_OF_A_STEP_BESIDE_CLIENTS = 192;
 
@@ -60,12 +52,6 @@ public final class ScanCoordinator {
     private static final int LARGE_SLOTS_AT_ONCE = 16;
     private static final int SMALL_SLOTS_AT_ONCE = 256;
     private static final int RECORDS_OF_SMALL_SLOTS = 2048;
-
-    /** Before a slot is asked again whose owners are changing or busy. */
-    private static final Duration RETRY = Duration.ofMillis(50);
-
-    /** An owner needs a moment to find the sound blocks of a damaged file. Damage that lasts longer may wait for an operator, so the client hears of it. */
-    private static final Duration DAMAGE_PATIENCE = Duration.ofMillis(400);
 
     private final LocalReplica local;
     private final NodeContext node;
@@ -155,7 +141,7 @@ public final class ScanCoordinator {
         private final int bucketId;
         private final List<ScanQuorum> quorums;
         private final Bytes identity;
-        private final int pageSize;
+        private final PageEntries page;
         private final long deadlineNanos;
         private final long endNanos;
         private final long beganNanos = node.clock().nanos();
@@ -165,9 +151,7 @@ public final class ScanCoordinator {
         private final int fittingSlots;
 
         private final KeyHash start;
-        private final List<ScannedKey> keys = new ArrayList<>();
         private KeyHash next;
-        private long bytes;
         private int slotsAtOnce;
         private boolean withinASlot;
         private boolean finished;
@@ -192,13 +176,12 @@ public final class ScanCoordinator {
             }
             this.start = resumed;
             this.next = resumed;
-            this.pageSize = scan.pageSize() == 0
-                    ? ClientScan.MAX_PAGE_SIZE
-                    : Math.min(scan.pageSize(), ClientScan.MAX_PAGE_SIZE);
+            this.page = new PageEntries(local, gate, scan.detail(), scan.pageSize());
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
-            this.endNanos = node.clock().nanos() + Math.min(PAGE_TIME.toNanos(), timeout.toNanos() / 2);
+            this.endNanos = node.clock().nanos() + PageEntries.fillingNanos(timeout);
             this.fittingSlots = slotsWith(Math.min(
-                    keysOfAStep(), Math.max(1, PAGE_BYTES / local.config().maxRecordBytes())));
+                    keysOfAStep(),
+                    Math.max(1, PageEntries.MAX_BYTES / local.config().maxRecordBytes())));
             // The first step checks the estimate, since this replica may have missed many writes.
             this.slotsAtOnce = Math.min(fittingSlots, LARGE_SLOTS_AT_ONCE);
         }
@@ -243,8 +226,8 @@ public final class ScanCoordinator {
         /** This scan is one of the operations. */
         private int keysOfAStep() {
             return Math.min(
-                    pageSize - keys.size(),
-                    capacity.operations() > 1 || throttle.hasClients() ? KEYS_OF_A_STEP_BESIDE_CLIENTS : pageSize);
+                    page.room(),
+                    capacity.operations() > 1 || throttle.hasClients() ? KEYS_OF_A_STEP_BESIDE_CLIENTS : page.limit());
         }
 
         private static long bytesOf(Result<SlotPage> result) {
@@ -253,35 +236,36 @@ public final class ScanCoordinator {
 
         /** What follows a slot that is not complete is dropped, and asked for again. */
         private void take(List<PeerRequest.ScanPage> requests, List<Result<SlotPage>> results) {
-            int before = keys.size();
+            int before = page.keys().size();
             boolean complete = true;
             for (int i = 0; i < results.size() && complete && !finished; i++) {
                 if (results.get(i) instanceof Result.Failed<SlotPage> failed) {
                     failed(failed.failure());
                     return;
                 }
-                SlotPage page = ((Result.Answered<SlotPage>) results.get(i)).answer();
-                take(page);
-                complete = page.coveredTo().equals(requests.get(i).last());
+                SlotPage slot = ((Result.Answered<SlotPage>) results.get(i)).answer();
+                take(slot);
+                complete = slot.coveredTo().equals(requests.get(i).last());
             }
             if (finished) {
                 return;
             }
-            if (keys.size() == pageSize || node.timeUntil(endNanos).isZero()) {
+            if (page.room() == 0 || node.timeUntil(endNanos).isZero()) {
                 answer(tokens.seal(identity, next));
                 return;
             }
             // The rest of a slot says nothing about the size of the next ones.
-            slotsAtOnce = complete && !withinASlot ? slotsAfter(results, keys.size() - before) : 1;
+            slotsAtOnce =
+                    complete && !withinASlot ? slotsAfter(results, page.keys().size() - before) : 1;
             withinASlot = !complete;
-            throttle.afterUnshared(BackgroundActivity.SCAN, keys.size(), beganNanos, this::askSlots);
+            throttle.afterUnshared(BackgroundActivity.SCAN, page.keys().size(), beganNanos, this::askSlots);
         }
 
         /** As many slots as the next step probably needs, after these have given so many keys. */
         private int slotsAfter(List<Result<SlotPage>> slots, int found) {
             long foundBytes = slots.stream().mapToLong(PageAttempt::bytesOf).sum();
             long forKeys = found == 0 ? Long.MAX_VALUE : (long) keysOfAStep() * slots.size() / found;
-            long forBytes = (PAGE_BYTES - bytes) * slots.size() / Math.max(1, foundBytes);
+            long forBytes = (PageEntries.MAX_BYTES - page.bytes()) * slots.size() / Math.max(1, foundBytes);
             int predictable = Math.max(fittingSlots, WIDENING * slots.size());
             int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), predictable));
             return needed <= LARGE_SLOTS_AT_ONCE
@@ -289,78 +273,38 @@ public final class ScanCoordinator {
                     : Math.min(needed, Math.max(LARGE_SLOTS_AT_ONCE, slotsWith(RECORDS_OF_SMALL_SLOTS)));
         }
 
-        private void take(SlotPage page) {
-            for (Map.Entry<KeyHash, KeyedObject> record : page.records().entrySet()) {
-                ScannedKey key = shown(record.getKey(), record.getValue());
-                if (finished) {
-                    return;
-                }
-                if (key != null) {
-                    if (keys.size() == pageSize || !keys.isEmpty() && bytes + key.bytes() > PAGE_BYTES) {
+        private void take(SlotPage slot) {
+            try {
+                for (Map.Entry<KeyHash, KeyedObject> record : slot.records().entrySet()) {
+                    if (!page.add(record.getKey(), record.getValue(), false)) {
                         answer(tokens.seal(identity, record.getKey()));
                         return;
                     }
-                    keys.add(key);
-                    bytes += key.bytes();
                 }
+            } catch (ClientGate.RefusedException unreadable) {
+                finish(Result.failed(unreadable.failure()));
+                return;
             }
-            if (page.coveredTo().equals(scan.last())) {
+            if (slot.coveredTo().equals(scan.last())) {
                 answer(Bytes.EMPTY);
             } else {
-                next = page.coveredTo().next();
+                next = slot.coveredTo().next();
             }
-        }
-
-        /** Null if the key has no value; or if that cannot be read, and then the scan has failed. */
-        private @Nullable ScannedKey shown(KeyHash hash, KeyedObject record) {
-            Bucket bucket = local.keyspace().bucketOf(record.key());
-            List<Sibling> values = local.lifetimes().shown(record.object());
-            if (bucket == null || values.isEmpty()) {
-                return null;
-            }
-            if (scan.detail() == ClientScan.Detail.KEY) {
-                return new ScannedKey(bucket.name(), record.key().bytes(), List.of(), Bytes.EMPTY, false, 0);
-            }
-            Report none = new Report(node.self(), List.of(), 0, 0, List.of());
-            GetAnswer read = scan.detail() == ClientScan.Detail.LATEST_VALUE && values.size() > 1
-                    ? gate.part(
-                            record.object(),
-                            List.of(Collections.max(values, Comparator.comparingLong(Sibling::hybridTime))),
-                            none)
-                    : new GetAnswer(record.object(), none);
-            Result<ClientAnswer> result = gate.answer(record.key(), hash, read);
-            if (result instanceof Result.Failed<ClientAnswer> unreadable) {
-                finish(Result.failed(unreadable.failure()));
-            }
-            // The last value may have expired this moment.
-            return result instanceof Result.Answered<ClientAnswer> answered
-                            && !answered.answer().siblings().isEmpty()
-                    ? new ScannedKey(
-                            bucket.name(),
-                            record.key().bytes(),
-                            answered.answer().siblings(),
-                            answered.answer().contextToken(),
-                            answered.answer().partial(),
-                            answered.answer().version())
-                    : null;
         }
 
         private void failed(Failure failure) {
             if (!next.equals(start)) {
                 answer(tokens.seal(identity, next));
-            } else if (failure.kind() == Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE
-                    || (failure.kind() == Failure.Kind.RECORD_CORRUPT
-                            && node.clock().nanos() - beganNanos >= DAMAGE_PATIENCE.toNanos())
-                    || node.timeUntil(deadlineNanos).compareTo(RETRY.multipliedBy(2)) < 0) {
+            } else if (!PageRetries.allow(failure, node.clock().nanos() - beganNanos, node.timeUntil(deadlineNanos))) {
                 finish(Result.failed(failure));
             } else {
                 slotsAtOnce = 1;
-                node.timers().after(RETRY, this::askSlots);
+                node.timers().after(PageRetries.PAUSE, this::askSlots);
             }
         }
 
         private void answer(Bytes token) {
-            finish(Result.of(new ScanAnswer(keys, token)));
+            finish(Result.of(new ScanAnswer(page.keys(), token)));
         }
 
         private void finish(Result<ScanAnswer> result) {

@@ -3,6 +3,7 @@ package dev.quorate.core.coordination.scan;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.linearizable.RegisterScan;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
+import dev.quorate.core.coordination.read.PageMerge;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -21,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -164,28 +164,24 @@ final class SlotScan {
         KeyHash coveredTo = pages.values().stream()
                 .map(PeerReply.PageScanned::coveredTo)
                 .reduce(request.last(), BinaryOperator.minBy(KeyHash::compareTo));
-        SortedMap<KeyHash, KeyedObject> records = new TreeMap<>();
+        PageMerge<KeyHash> merge = new PageMerge<>(local.versions(), KeyHash::compareTo, new RegisterScan(local));
         long bytes = 0;
-        RegisterScan votes = new RegisterScan(local, records, coveredTo);
         for (Map.Entry<NodeId, PeerReply.PageScanned> page : pages.entrySet()) {
             int position = row.indexOf(page.getKey());
             for (KeyedObject record : page.getValue().records()) {
                 KeyHash hash = local.keyspace().hash(record.key());
                 if (hash.compareTo(coveredTo) <= 0) {
-                    records.merge(
-                            hash,
-                            record,
-                            (a, b) -> new KeyedObject(a.key(), local.versions().merge(a.object(), b.object())));
+                    merge.add(position, hash, record);
                     bytes += record.object().valueBytes();
-                    votes.heldAt(position, record);
                 }
             }
         }
         long allBytes = bytes;
-        votes.settle(
+        merge.settle(
+                coveredTo,
                 (key, then) -> registers.getForScan(key, own, node.timeUntil(deadlineNanos), then),
                 settled -> done.accept(settled.match(
-                        last -> Result.of(new SlotPage(records, last, allBytes)), Result::<SlotPage>failed)));
+                        last -> Result.of(new SlotPage(merge.records(), last, allBytes)), Result::<SlotPage>failed)));
     }
 
     private void finish(Result<SlotPage> result) {

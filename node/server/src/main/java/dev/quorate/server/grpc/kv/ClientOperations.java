@@ -9,6 +9,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -29,6 +30,7 @@ import dev.quorate.server.grpc.calls.ClientConnection;
 import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ public final class ClientOperations {
         DELETE("delete"),
         INCREMENT("increment"),
         UPDATE_SET("update_set"),
+        QUERY("query"),
         SCAN("scan"),
         CHANGES("changes");
 
@@ -59,12 +62,12 @@ public final class ClientOperations {
         }
 
         boolean writes() {
-            return this != GET && this != TOUCH && !isPage();
+            return this != GET && this != TOUCH && this != QUERY && !isPage();
         }
 
         CallAdvice.Effect effect() {
             return switch (this) {
-                case GET, SCAN -> CallAdvice.Effect.READ;
+                case GET, QUERY, SCAN -> CallAdvice.Effect.READ;
                 case TOUCH, CHANGES -> CallAdvice.Effect.FIXED_READ;
                 case PUT, DELETE -> CallAdvice.Effect.REPLACE;
                 case INCREMENT -> CallAdvice.Effect.INCREMENT;
@@ -72,6 +75,7 @@ public final class ClientOperations {
             };
         }
 
+        /** Such a page may wait for long on purpose, which that of a query never does. */
         boolean isPage() {
             return this == SCAN || this == CHANGES;
         }
@@ -93,6 +97,7 @@ public final class ClientOperations {
     private final Redirects redirects;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
+    private final Metrics.Histogram queryNanos;
     private final Metrics.Histogram scanNanos;
     private final Metrics.Histogram changesNanos;
     private final Metrics.Counter failures;
@@ -113,6 +118,7 @@ public final class ClientOperations {
                 (bucket, key) -> shard.sendsAway(bucket, ProtoValues.copyOf(key)), context.clock()::nanos);
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
+        this.queryNanos = metrics.histogram("client_query_nanos", "Duration of pages of queries");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.changesNanos =
                 metrics.histogram("client_changes_nanos", "Duration of pages of change feeds, with their wait");
@@ -165,6 +171,27 @@ public final class ClientOperations {
                                         requestBytes,
                                         recipient),
                         failure -> refuse(failure, recipient));
+    }
+
+    /** @param timeout null for the default */
+    void query(
+            CallContext call,
+            Result<ClientQuery> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientQuery.QueryAnswer> recipient) {
+        request.match(
+                query -> passes(call.credential().objectionTo(query), recipient)
+                        && run(
+                                call,
+                                OperationKind.QUERY,
+                                query.bucket(),
+                                query.prefix(),
+                                () -> router.query(query, timeout),
+                                timeout,
+                                requestBytes,
+                                recipient),
+                failure -> refuse(failure, recipient));
     }
 
     /** @param timeout null for the default */
@@ -270,7 +297,7 @@ public final class ClientOperations {
         return false;
     }
 
-    /** @param key null for a page */
+    /** @param key the prefix of a query; null for a page of a scan or a change feed */
     private <A> boolean run(
             CallContext call,
             OperationKind kind,
@@ -368,7 +395,8 @@ public final class ClientOperations {
         latencyOf(kind).record(nanos);
         if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
             context.capacity().punctuality().refused();
-        } else if (!kind.isPage()) {
+        } else if (!kind.isPage() && kind != OperationKind.QUERY) {
+            // A large query takes long on an idle node too, so its time does not show a lack of nodes.
             context.capacity().punctuality().answeredAfter(nanos);
         }
         context.capacity().hold(-requestBytes);
@@ -383,18 +411,30 @@ public final class ClientOperations {
         return switch (kind) {
             case GET, TOUCH -> getNanos;
             case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
+            case QUERY -> queryNanos;
             case SCAN -> scanNanos;
             case CHANGES -> changesNanos;
         };
     }
 
     private static long bytesOf(Object answer) {
+        if (answer instanceof ClientQuery.QueryAnswer page) {
+            return bytesOfAll(page.keys());
+        }
         if (answer instanceof ClientScan.ScanAnswer page) {
-            return page.keys().stream().mapToLong(ClientScan.ScannedKey::bytes).sum();
+            return bytesOfAll(page.keys());
         }
         if (answer instanceof ClientChanges.ChangesAnswer page) {
-            return page.keys().stream().mapToLong(ClientScan.ScannedKey::bytes).sum();
+            return bytesOfAll(page.keys());
         }
         return ((ClientAnswer) answer).valueBytes();
+    }
+
+    private static long bytesOfAll(List<ClientScan.ScannedKey> keys) {
+        long bytes = 0;
+        for (ClientScan.ScannedKey key : keys) {
+            bytes += key.bytes();
+        }
+        return bytes;
     }
 }

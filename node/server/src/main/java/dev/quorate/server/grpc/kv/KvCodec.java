@@ -7,6 +7,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -30,6 +31,8 @@ import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -110,6 +113,28 @@ public final class KvCodec {
                 count(options.hasR(), options.getR())));
     }
 
+    /** A query is always strict, so that a client may pass the options of its gets, whatever their mode is. */
+    static Result<ClientQuery> query(QueryRequest request) {
+        ReadOptions options = request.getOptions();
+        dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
+        if (consistency == null) {
+            return Result.failed(unknownConsistency(options.getConsistencyValue()));
+        }
+        return Result.of(new ClientQuery(
+                bucketName(request.getBucket()),
+                ProtoValues.copyOf(request.getPrefix()),
+                ProtoValues.copyOf(request.getStart()),
+                ProtoValues.copyOf(request.getEnd()),
+                request.getReverse(),
+                ProtoValues.copyOf(request.getAfter()),
+                count(true, request.getLimit()).orElseThrow(),
+                request.getKeysOnly(),
+                consistency,
+                count(options.hasR(), options.getR()),
+                count(options.hasPr(), options.getPr()),
+                options.getBlockingRepair()));
+    }
+
     static Result<ClientChanges> changes(ChangesRequest request) {
         KeyHash first = hash(request.getFirstHash(), KeyHash.LOWEST);
         KeyHash last = hash(request.getLastHash(), KeyHash.HIGHEST);
@@ -143,6 +168,13 @@ public final class KvCodec {
     static ScanResponse scanResponse(ClientScan.ScanAnswer answer) {
         ScanResponse.Builder response =
                 ScanResponse.newBuilder().setNextPageToken(ProtoValues.wrap(answer.nextPageToken()));
+        answer.keys().forEach(key -> response.addEntries(entry(key)));
+        return response.build();
+    }
+
+    static QueryResponse queryResponse(ClientQuery.QueryAnswer answer) {
+        QueryResponse.Builder response =
+                QueryResponse.newBuilder().setResumeAfter(ProtoValues.wrap(answer.resumeAfter()));
         answer.keys().forEach(key -> response.addEntries(entry(key)));
         return response.build();
     }

@@ -24,6 +24,8 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
@@ -122,6 +124,13 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         var recipient = new UnaryCall<>(observer, KvCodec::scanResponse);
         operations.scan(
                 CallContext.current(), KvCodec.scan(request), timeLeft(), request.getSerializedSize(), recipient);
+    }
+
+    @Override
+    public void query(QueryRequest request, StreamObserver<QueryResponse> observer) {
+        var recipient = new UnaryCall<>(observer, KvCodec::queryResponse);
+        operations.query(
+                CallContext.current(), KvCodec.query(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     @Override

@@ -3,11 +3,11 @@ package dev.quorate.server.grpc.kv;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
-import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.grpc.calls.AccessInterceptor;
 import dev.quorate.server.grpc.calls.CallContext;
@@ -24,6 +24,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,6 +175,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             case GET -> GetRequest.parser().parseFrom(shortcut.scratch, 0, size);
             case PUT -> PutRequest.parser().parseFrom(shortcut.scratch, 0, size);
             case DELETE -> DeleteRequest.parser().parseFrom(shortcut.scratch, 0, size);
+            case QUERY -> QueryRequest.parser().parseFrom(shortcut.scratch, 0, size);
         };
     }
 
@@ -186,7 +188,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         return Duration.ofNanos(timeoutNanos - waitedNanos - KvGrpcService.MARGIN_NANOS);
     }
 
-    private final class ShortcutCall implements WaitingCall, ClientOperations.Recipient<ClientAnswer> {
+    private final class ShortcutCall implements WaitingCall {
         private final int streamId;
         private final UnaryMethod method;
         private final CallContext caller;
@@ -252,13 +254,32 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             ClientOperations operations = shortcut.operations;
             try {
                 switch (method) {
-                    case GET -> operations.get(caller, KvCodec.get((GetRequest) message), left, size, this);
-                    case PUT -> operations.write(caller, KvCodec.put((PutRequest) message), left, size, this);
-                    case DELETE -> operations.write(caller, KvCodec.delete((DeleteRequest) message), left, size, this);
+                    case GET ->
+                        operations.get(
+                                caller, KvCodec.get((GetRequest) message), left, size, answering(KvCodec::getResponse));
+                    case PUT ->
+                        operations.write(
+                                caller, KvCodec.put((PutRequest) message), left, size, answering(KvCodec::putResponse));
+                    case DELETE ->
+                        operations.write(
+                                caller,
+                                KvCodec.delete((DeleteRequest) message),
+                                left,
+                                size,
+                                answering(KvCodec::deleteResponse));
+                    case QUERY ->
+                        operations.query(
+                                caller,
+                                KvCodec.query((QueryRequest) message),
+                                left,
+                                size,
+                                answering(KvCodec::queryResponse));
                 }
             } catch (RuntimeException defect) {
                 // Otherwise the client would wait for its deadline.
-                failed(shortcut.context.defects().report("unary call", defect));
+                writer.end(
+                        streamId,
+                        AnswerWriter.headersOf(shortcut.context.defects().report("unary call", defect)));
             }
         }
 
@@ -273,19 +294,18 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             shortcut.admission.leftQueue(client, size);
         }
 
-        @Override
-        public void answered(ClientAnswer answer) {
-            MessageLite response = switch (method) {
-                case GET -> KvCodec.getResponse(answer);
-                case PUT -> KvCodec.putResponse(answer);
-                case DELETE -> KvCodec.deleteResponse(answer);
-            };
-            writer.answer(streamId, response);
-        }
+        private <A> ClientOperations.Recipient<A> answering(Function<A, MessageLite> encoder) {
+            return new ClientOperations.Recipient<>() {
+                @Override
+                public void answered(A answer) {
+                    writer.answer(streamId, encoder.apply(answer));
+                }
 
-        @Override
-        public void failed(Status status) {
-            writer.end(streamId, AnswerWriter.headersOf(status));
+                @Override
+                public void failed(Status status) {
+                    writer.end(streamId, AnswerWriter.headersOf(status));
+                }
+            };
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.monitoring;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one line for each slow get or write. It has the hash of the key, since logs must not hold users' data. Confined to the event loop. */
+/** Logs one line for each slow get, write or query. It has the hash of the key or prefix, since logs must not hold users' data. Confined to the event loop. */
 public final class SlowRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
     static final int LINES_PER_SECOND = 10;
@@ -69,7 +70,11 @@ public final class SlowRequests {
                 operation,
                 nanos / 1_000_000,
                 place,
-                result.match(answer -> outcome((ClientAnswer) answer), SlowRequests::outcome),
+                result.match(
+                        answer -> answer instanceof ClientQuery.QueryAnswer page
+                                ? "result=OK keys=" + page.keys().size()
+                                : outcome((ClientAnswer) answer),
+                        SlowRequests::outcome),
                 traceparent != null && TRACEPARENT.matcher(traceparent).matches() ? " traceparent=" + traceparent : "",
                 leftOut == 0 ? "" : " unlogged=" + leftOut);
         leftOut = 0;

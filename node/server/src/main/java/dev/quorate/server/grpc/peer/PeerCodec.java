@@ -125,6 +125,8 @@ final class PeerCodec {
                     .setHeld(begin.held()));
         } else if (request instanceof PeerRequest.ScanPage page) {
             operation.setScanPage(LifecycleCodec.message(page));
+        } else if (request instanceof PeerRequest.QueryPage page) {
+            operation.setQueryPage(QueryPageCodec.message(page));
         } else if (request instanceof PeerRequest.ChangePage page) {
             operation.setChangePage(ChangePageCodec.message(page));
         } else if (request instanceof PeerRequest.OfCollection step) {
@@ -203,6 +205,7 @@ final class PeerCodec {
             case RAISE_FLOOR ->
                 new PeerRequest.RaiseFloor(operation.getRaiseFloor().getAbove());
             case SCAN_PAGE -> LifecycleCodec.request(operation.getScanPage());
+            case QUERY_PAGE -> QueryPageCodec.request(operation.getQueryPage());
             case CHANGE_PAGE -> ChangePageCodec.request(operation.getChangePage());
             case PREPARE_RING -> RingMessageCodec.request(operation.getPrepareRing());
             case ACCEPT_RING -> RingMessageCodec.request(operation.getAcceptRing());
@@ -231,6 +234,8 @@ final class PeerCodec {
                 message.setObject(ProtoValues.wrap(read.object().encoded()));
             }
             answer.setRead(message);
+        } else if (reply instanceof PeerReply.GroupListed page) {
+            answer.setGroupListed(QueryPageCodec.message(page));
         } else if (reply instanceof PeerReply.VoteCast vote) {
             answer.setVoted(VoteCodec.message(vote));
         } else if (reply instanceof PeerReply.Inspected inspected) {
@@ -297,6 +302,7 @@ final class PeerCodec {
             case READ ->
                 new PeerReply.ReadReply(
                         answer.getRead().hasObject() ? object(answer.getRead().getObject()) : null);
+            case GROUP_LISTED -> QueryPageCodec.reply(answer.getGroupListed());
             case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());
             case VOTED -> VoteCodec.reply(answer.getVoted());
             case INSPECTED ->

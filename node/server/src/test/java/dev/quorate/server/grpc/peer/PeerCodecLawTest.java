@@ -316,7 +316,7 @@ class PeerCodecLawTest {
         List<KeyDigest> keys = List.of(
                 new KeyDigest(first, random.nextLong()),
                 new KeyDigest(last, random.nextLong(), new Tally.Cut(random.nextInt(9), 1 + random.nextInt(99))));
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
             case 0 -> new PeerRequest.Vouch(keys, random.nextBoolean() ? List.of() : List.of(anyMoment(random)));
             case 1 -> new PeerRequest.Collect(keys);
             case 2 -> new PeerRequest.RaiseFloor(random.nextLong());
@@ -330,6 +330,16 @@ class PeerCodecLawTest {
                         anyBytes(random, 0, 9),
                         random.nextBoolean(),
                         1 + random.nextInt(1000));
+            case 5 ->
+                new PeerRequest.QueryPage(
+                        anyKey(random),
+                        random.nextInt(100),
+                        anyBytes(random, 0, 2),
+                        random.nextBoolean() ? null : anyBytes(random, 0, 2),
+                        random.nextBoolean(),
+                        random.nextBoolean(),
+                        random.nextBoolean(),
+                        1 + random.nextInt(PeerRequest.QueryPage.MAX_ENTRIES));
             default -> PeerRequest.Ping.INSTANCE;
         };
     }
@@ -337,7 +347,7 @@ class PeerCodecLawTest {
     private static PeerReply anySmallReply(Random random) {
         Testimony testimony =
                 new Testimony(anyMoment(random), BitSet.valueOf(new long[] {random.nextLong()}), new BitSet());
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(6)) {
             case 0 -> new PeerReply.Vouched(List.of(testimony), random.nextLong(), random.nextInt(100), List.of(2, 7));
             case 1 -> new PeerReply.FloorWatched(random.nextLong(), random.nextLong());
             case 2 ->
@@ -348,6 +358,9 @@ class PeerCodecLawTest {
                 new PeerReply.Pong(
                         random.nextBoolean() ? PeerReply.Pong.NO_DELAY : 1000L * random.nextInt(1_000_000),
                         new ClockReading(random.nextLong(), random.nextLong(), random.nextBoolean()));
+            case 4 ->
+                new PeerReply.GroupListed(
+                        List.of(new KeyedObject(anyKey(random), anyObject(random))), anyBytes(random, 0, 2));
             default -> PeerReply.Pong.INSTANCE;
         };
     }
