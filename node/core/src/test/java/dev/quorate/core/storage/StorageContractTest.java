@@ -1,6 +1,5 @@
 package dev.quorate.core.storage;
 
-import java.util.Collections;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +12,7 @@ import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Storage.WriteKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -297,20 +298,14 @@ public abstract class StorageContractTest {
     void theOrderIsReadInBothDirectionsBetweenAnyBorders() {
         assertThat(descendingPages(host(), KeyRange.ALL, PLENTY)).isEmpty();
         Bytes longest = value("c".repeat(WriteBatch.MAX_KEY_LENGTH));
-        commit(WriteBatch.put(Table.ORDER, value("b"), value("stored"))
-                .andPut(Table.ORDER, longest, value("stored"))
-                .andPut(Table.ORDER, value("d"), value("stored"))
-                .andPut(Table.ORDER, value("e"), value("stored"))
-                .andPut(Table.CHANGES, value("c"), value("of another table")));
+        WriteBatch stored = WriteBatch.put(Table.CHANGES, value("c"), value("of another table"));
+        Stream.of(value("b"), longest, value("d"), value("e")).forEach(key -> putInOrder(stored, key));
+        commit(stored);
         host().restart();
-        commit(WriteBatch.put(Table.ORDER, value("bb"), value("new"))
-                .andPut(Table.ORDER, value("e"), value("new"))
-                .andDelete(Table.ORDER, value("d")));
-        List<Entry> all = List.of(
-                new Entry(value("b"), value("stored")),
-                new Entry(value("bb"), value("new")),
-                new Entry(longest, value("stored")),
-                new Entry(value("e"), value("new")));
+        commit(putInOrder(putInOrder(new WriteBatch(), value("bb")), value("e")).andDelete(Table.ORDER, value("d")));
+        List<Entry> all = Stream.of(value("b"), value("bb"), longest, value("e"))
+                .map(key -> new Entry(key, OrderChecksum.of(key)))
+                .toList();
         Bytes tooLong = KeyRange.ALL.after(longest).from();
         List<Bytes> borders =
                 List.of(Bytes.EMPTY, value("b"), value("bb"), longest, tooLong, value("d"), value("e"), value("x"));
@@ -417,6 +412,8 @@ public abstract class StorageContractTest {
                             new LeafDelta(LeafDelta.leafOf(anyKey(table)), random.nextLong(3), random.nextInt(3) - 1));
                 } else if (random.nextInt(4) == 0) {
                     batch.andDelete(table, anyKey(table));
+                } else if (table == Table.ORDER) {
+                    putInOrder(batch, anyKey(table));
                 } else {
                     batch.andPut(table, anyKey(table), value("v" + ++values + "x".repeat(random.nextInt(60))));
                 }
@@ -596,6 +593,11 @@ public abstract class StorageContractTest {
             entries.addAll(descendingPages(host, range.before(last), budget));
         }
         return entries;
+    }
+
+    /** A storage may verify these entries. */
+    private static WriteBatch putInOrder(WriteBatch batch, Bytes key) {
+        return batch.andPut(Table.ORDER, key, OrderChecksum.of(key));
     }
 
     private static List<Entry> reversed(List<Entry> entries) {

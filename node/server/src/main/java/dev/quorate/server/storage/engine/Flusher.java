@@ -10,14 +10,17 @@ import dev.quorate.server.storage.memtable.MemoryTable;
 import dev.quorate.server.storage.runs.MergePolicy;
 import dev.quorate.server.storage.runs.Pace;
 import dev.quorate.server.storage.space.Headroom;
+import dev.quorate.server.storage.space.SpaceKeeper;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +28,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.LmdbException;
 import org.slf4j.Logger;
@@ -51,7 +53,7 @@ final class Flusher {
     /** One transaction: bytes keep it short, entries bound the pages it can touch. */
     private static final long TRANSACTION_BYTES = 4 << 20;
 
-    private static final int TRANSACTION_ENTRIES = 8192;
+    private static final int TRANSACTION_ENTRIES = SpaceKeeper.TRANSACTION_ENTRIES;
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_MILLIS = 500;
@@ -232,10 +234,27 @@ final class Flusher {
 
     private void flushToRun(List<MemoryTable> frozen, long checkpoint, Pace pace)
             throws IOException, InterruptedException {
+        writeOrder(frozen, pace);
         untilThereIsRoom(() -> new RunFlush(frozen, checkpoint).writeTo(tables, pace));
         waiting = false;
         if (isAllSetAside()) {
             room.refused(null);
+        }
+    }
+
+    /**
+     * Each entry of {@link Table#ORDER} may change another page, and LMDB keeps a copy of every changed page in memory and on the disk until it commits. So
+     * these entries go ahead of the checkpoint, in small transactions. After a crash, the replay of the log writes them again (rules.md R2).
+     */
+    private void writeOrder(List<MemoryTable> frozen, Pace pace) throws IOException, InterruptedException {
+        FlushPlan plan = FlushPlan.of(frozen, EnumSet.of(Table.ORDER));
+        while (plan.hasNext()) {
+            if (halted) {
+                throw new InterruptedException("halted");
+            }
+            write(plan.next(), null);
+            tables.runs().disk().reached("wrote a part of the table order");
+            pace.step();
         }
     }
 
@@ -458,14 +477,16 @@ final class Flusher {
      */
     static final class FlushPlan {
         private final List<MemoryTable> frozen;
+        private final Set<Table> wanted;
         private final Iterator<Iterator<TableMutation>> tables;
         private final long transactionBytes;
         private final int transactionEntries;
         private Iterator<TableMutation> changes = Collections.emptyIterator();
 
-        FlushPlan(List<MemoryTable> frozen, long transactionBytes, int transactionEntries) {
+        FlushPlan(List<MemoryTable> frozen, Set<Table> wanted, long transactionBytes, int transactionEntries) {
             this.frozen = frozen;
-            this.tables = Stream.of(Table.values())
+            this.wanted = wanted;
+            this.tables = wanted.stream()
                     .filter(each -> !each.combining())
                     .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
                     .iterator();
@@ -474,7 +495,11 @@ final class Flusher {
         }
 
         static FlushPlan of(List<MemoryTable> frozen) {
-            return new FlushPlan(frozen, TRANSACTION_BYTES, TRANSACTION_ENTRIES);
+            return of(frozen, EnumSet.allOf(Table.class));
+        }
+
+        static FlushPlan of(List<MemoryTable> frozen, Set<Table> wanted) {
+            return new FlushPlan(frozen, wanted, TRANSACTION_BYTES, TRANSACTION_ENTRIES);
         }
 
         boolean hasNext() {
@@ -493,7 +518,7 @@ final class Flusher {
                 bytes += MemoryTable.payloadBytes(change);
             }
             if (!hasNext()) {
-                Stream.of(Table.values())
+                wanted.stream()
                         .filter(Table::combining)
                         .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
                         .forEach(additions -> additions.forEachRemaining(transaction::add));

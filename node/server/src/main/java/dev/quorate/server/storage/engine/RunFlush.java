@@ -16,7 +16,8 @@ import java.util.List;
 
 /**
  * Writes the frozen memory tables of all event loops for one checkpoint. Their records become one run, and one transaction stores the run's entry in the
- * manifest, the other tables and the checkpoint. So a crash leaves all of a flush or none of it (rules.md R2).
+ * manifest, the other tables and the checkpoint. So a crash leaves all of a flush or none of it (rules.md R2). The {@link Flusher} has written
+ * {@link Table#ORDER} before.
  */
 record RunFlush(List<MemoryTable> frozen, long checkpoint) {
     /** The storage format that these tables raise the node to; 0 if they do not. */
@@ -48,7 +49,7 @@ record RunFlush(List<MemoryTable> frozen, long checkpoint) {
     List<TableMutation> otherChanges() {
         List<TableMutation> changes = new ArrayList<>();
         for (Table other : Table.values()) {
-            if (other != Table.DATA) {
+            if (other != Table.DATA && other != Table.ORDER) {
                 frozen.forEach(table -> table.range(other, KeyRange.ALL).forEachRemaining(changes::add));
             }
         }

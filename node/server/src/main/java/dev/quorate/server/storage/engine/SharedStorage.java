@@ -1,6 +1,7 @@
 package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Check;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -181,6 +182,11 @@ final class SharedStorage {
             diskWatcher.start(tables, reads, log, room, () -> loops.forEach(LmdbStorage::roomIsShort));
         } catch (IOException | RuntimeException failure) {
             tables.close(0, List.of());
+            // The flush of the replayed writes may meet damage in a large table, which this start has not checked.
+            Throwable finding = LmdbDamage.findingIn(failure);
+            if (finding != null && !(failure instanceof CorruptStorageException)) {
+                throw withAdvice(finding);
+            }
             throw failure;
         }
     }
@@ -201,6 +207,10 @@ final class SharedStorage {
         if (salvage.hasDamagedValueFile()) {
             // No run knows which of its references lead nowhere. Computing the leaves anew finds them all.
             lost.add(Table.MERKLE);
+        }
+        if (salvage.isWanted() && tables.level() >= Feature.GROUPS.level()) {
+            // A flush deletes entries before its checkpoint. If the log is given up, their records are back.
+            lost.add(Table.ORDER);
         }
         if (!lost.isEmpty()) {
             LOG.warn("the node reads all its records to rebuild the tables {}, and serves when that is done", lost);

@@ -65,6 +65,7 @@ public final class LmdbDamage {
     private static boolean isDamage(Throwable failure) {
         return failure instanceof LmdbNativeException.PageCorruptedException
                 || failure instanceof LmdbNativeException.PageNotFoundException
+                || failure instanceof DamagedOrderException
                 || failure instanceof Env.FileInvalidException;
     }
 

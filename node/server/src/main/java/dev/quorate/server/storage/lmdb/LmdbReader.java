@@ -93,8 +93,11 @@ public final class LmdbReader {
             MainEnvironment main = tables.environment();
             Txn<ByteBuffer> txn = renewedIn(main);
             try (Cursor<ByteBuffer> cursor = main.database(table).openCursor(txn)) {
+                if (table == Table.ORDER) {
+                    return new OrderScan(cursor, scan).page(border -> seek(cursor, border));
+                }
                 long checkpoint = table.combining() ? Fact.CHECKPOINT.get(main, txn) : 0;
-                return scan(cursor, scan, checkpoint);
+                return scan(cursor, scan.range(), scan.budget(), checkpoint);
             } finally {
                 txn.reset();
             }
@@ -103,15 +106,14 @@ public final class LmdbReader {
         }
     }
 
-    private Found scan(Cursor<ByteBuffer> cursor, TableScan scan, long checkpoint) {
-        KeyRange range = scan.range();
-        ScanBudget budget = scan.budget();
+    private Found scan(Cursor<ByteBuffer> cursor, KeyRange range, ScanBudget budget, long checkpoint) {
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
-        boolean found = scan.descending() ? seekBelow(cursor, range.endExclusive()) : seek(cursor, range.from());
+        boolean found = seek(cursor, range.from());
+        Bytes end = range.endExclusive();
         while (found) {
             Bytes at = Bytes.copyOf(cursor.key());
-            if (!range.contains(at)) {
+            if (end != null && at.compareTo(end) >= 0) {
                 break;
             }
             if (entries.size() >= budget.maxEntries() || bytes >= budget.maxBytes()) {
@@ -120,7 +122,7 @@ public final class LmdbReader {
             Entry entry = new Entry(at, Bytes.copyOf(cursor.val()));
             entries.add(entry);
             bytes += entry.key().length() + entry.value().length();
-            found = scan.descending() ? cursor.prev() : cursor.next();
+            found = cursor.next();
         }
         return new Found(entries, null, checkpoint);
     }
@@ -132,11 +134,6 @@ public final class LmdbReader {
         // Of a border that is longer than any key, LMDB was asked for the beginning only.
         boolean cut = border.length() > WriteBatch.MAX_KEY_LENGTH;
         return found && cut && Bytes.copyOf(cursor.key()).compareTo(border) < 0 ? cursor.next() : found;
-    }
-
-    /** Moves to the highest key below the border, or to the last one without a border, and returns whether there is one. */
-    private boolean seekBelow(Cursor<ByteBuffer> cursor, @Nullable Bytes border) {
-        return border != null && seek(cursor, border) ? cursor.prev() : cursor.last();
     }
 
     /** An environment that a {@link TablesCopy} has replaced closes its transactions itself. */

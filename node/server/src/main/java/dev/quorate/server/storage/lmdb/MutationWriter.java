@@ -2,6 +2,8 @@ package dev.quorate.server.storage.lmdb;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.Storage.Entry;
+import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.nio.ByteBuffer;
@@ -20,6 +22,10 @@ final class MutationWriter {
         Bytes bytes = change.value();
         boolean summed = main.sums.covers(change.table());
         ByteBuffer present = summed || change.table().combining() ? database.get(txn, key) : null;
+        if (present != null && change.table() == Table.ORDER) {
+            // A damaged key may equal this one, and would vanish without a trace.
+            DamagedOrderException.requireSound(new Entry(change.key(), Bytes.copyOf(present.duplicate())));
+        }
         long formerShare = summed && present != null ? TableSums.of(change.key(), present) : 0;
         if (bytes != null && change.table().combining()) {
             bytes = LeafDelta.combine(present == null ? null : Bytes.copyOf(present), bytes);

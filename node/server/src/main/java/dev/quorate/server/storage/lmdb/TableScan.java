@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The request for one page of a table, which the disk and the memory tables each answer in part.
  *
  * @param bucketIds null for a scan that skips nothing; otherwise the table is that of records
- * @param descending never for the records, whose runs are read in one direction
+ * @param descending only for {@link Table#ORDER}
  */
 public record TableScan(
         Table table, @Nullable Set<Integer> bucketIds, KeyRange range, boolean descending, ScanBudget budget) {

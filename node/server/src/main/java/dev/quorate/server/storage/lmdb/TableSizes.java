@@ -23,6 +23,7 @@ public final class TableSizes {
     private volatile long treeBytes;
     private volatile long setAsideBytes;
 
+    private volatile long orderBytes;
     private volatile long oldTreeBytes;
     private volatile long convertedBytes;
     private volatile long holeBytes;
@@ -38,7 +39,8 @@ public final class TableSizes {
         try (Txn<ByteBuffer> txn = main.env.txnRead()) {
             treeBytes = treeBytes(main, txn);
             setAsideBytes = setAsideBytes(main, txn);
-            oldTreeBytes = oldTreeBytes(main, txn);
+            orderBytes = bytesOf(Table.ORDER, main, txn);
+            oldTreeBytes = bytesOf(Table.DATA, main, txn);
         }
         convertedBytes = 0;
         holeBytes = 0;
@@ -48,8 +50,10 @@ public final class TableSizes {
     void commitAndMeasure(MainEnvironment main, Txn<ByteBuffer> txn) {
         long used = treeBytes(main, txn);
         long setAside = setAsideBytes(main, txn);
-        long records = oldTreeBytes(main, txn);
+        long order = bytesOf(Table.ORDER, main, txn);
+        long records = bytesOf(Table.DATA, main, txn);
         main.sums.commit(main, txn);
+        orderBytes = order;
         oldTreeBytes = records;
         treeBytes = used;
         setAsideBytes = setAside;
@@ -73,6 +77,11 @@ public final class TableSizes {
     /** The pages of the B-tree of records, converted or not. */
     public long oldTreeBytes() {
         return oldTreeBytes;
+    }
+
+    /** The pages of {@link Table#ORDER}. */
+    public long orderBytes() {
+        return orderBytes;
     }
 
     public long otherTablesBytes() {
@@ -107,8 +116,8 @@ public final class TableSizes {
         return main.facts.stat(txn).overflowPages * pageBytes;
     }
 
-    private long oldTreeBytes(MainEnvironment main, Txn<ByteBuffer> txn) {
-        return pages(main.database(Table.DATA).stat(txn)) * pageBytes;
+    private long bytesOf(Table table, MainEnvironment main, Txn<ByteBuffer> txn) {
+        return pages(main.database(table).stat(txn)) * pageBytes;
     }
 
     private void measureExtent(MainEnvironment main) {

@@ -296,7 +296,7 @@ final class NewestChanges implements SortedIndex.Keys {
     /** Room for a new entry with this key, without a value yet. Returns its address. */
     private long append(byte[] key, int valueLength) {
         // An address must find room where the value was.
-        int room = Math.max(Long.BYTES, (valueLength + ROOM_STEP - 1) / ROOM_STEP * ROOM_STEP);
+        int room = valueLength <= Long.BYTES ? Long.BYTES : (valueLength + ROOM_STEP - 1) / ROOM_STEP * ROOM_STEP;
         int needed = KEY_AT + key.length + room;
         if (chunkCount == 0 || end + needed > chunks[chunkCount - 1].length) {
             // Small first, because most tables of most generations stay nearly empty.

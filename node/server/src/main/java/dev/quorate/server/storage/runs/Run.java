@@ -28,6 +28,13 @@ public interface Run {
     /** Both ends are inclusive. */
     RunCursor cursor(RunReader reader, KeyHash first, KeyHash last);
 
+    /** A hash of its range with about that share of its bytes before it, from 0 to below 1. For samples: damage may make it wrong. */
+    default KeyHash hashAt(double share) {
+        RangeId range = info().range();
+        long offset = ((long) (share * 0x1p63) << 1) >>> (2 * range.depth());
+        return new KeyHash(range.first().high() + offset, 0);
+    }
+
     /** Call after the last read. */
     void close();
 

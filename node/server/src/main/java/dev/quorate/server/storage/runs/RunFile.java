@@ -134,6 +134,13 @@ public final class RunFile implements Run {
         return Math.max(1, Math.min(blocks.size(), info.entries()));
     }
 
+    @Override
+    public KeyHash hashAt(double share) {
+        long blocksBefore = (long) (share * blockCount());
+        KeyHash hash = blocksBefore == 0 ? KeyHash.LOWEST : blocks.keyAt(blocksBefore - 1);
+        return info.range().contains(hash.high()) ? hash : info.range().first();
+    }
+
     /** As {@link #blockFor}, by a number below {@link #blockCount}. */
     Block blockAt(RunReader reader, long number) {
         KeyHash last = blocks.keyAt(number);

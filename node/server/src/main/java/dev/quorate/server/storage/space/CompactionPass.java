@@ -51,9 +51,12 @@ final class CompactionPass {
     static long largestMergeBytes(RunRange range, long arrivingBytes) {
         long own = arrivingBytes + ownFileBytes(range);
         List<RunRange> quarters = quarters(range);
+        double below = Math.max(1, range.bytes() - range.ownBytes());
         long largest = own;
         for (RunRange quarter : quarters) {
-            largest = Math.max(largest, largestMergeBytes(quarter, own / quarters.size()));
+            // The quarter with a large group gets more than an equal share.
+            long share = Math.max(own / quarters.size(), (long) (own * (quarter.bytes() / below)));
+            largest = Math.max(largest, largestMergeBytes(quarter, share));
         }
         return largest;
     }

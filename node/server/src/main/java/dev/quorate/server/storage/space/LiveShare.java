@@ -9,11 +9,13 @@ import dev.quorate.server.storage.runs.RunRange;
 import dev.quorate.server.storage.runs.RunReader;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
 /**
  * Estimates which share of the runs is live: neither replaced by a newer entry, nor a deletion marker. The manifest cannot tell, since a new key and an
- * overwrite look alike there. Keys are hashes, so short stretches of them are a random sample.
+ * overwrite look alike there. It reads short stretches of keys, which are spread evenly over the bytes of the runs. The hashes themselves are not spread
+ * evenly: a node of a large cluster holds few of the slots, and the keys of a group are neighbours.
  */
 final class LiveShare {
     private static final int STRETCHES = 32;
@@ -33,33 +35,48 @@ final class LiveShare {
         if (root.ranges().stream().noneMatch(CompactionPass::hasFreshRuns)) {
             return 1;
         }
-        LiveShare sample = new LiveShare(reader);
+        List<Run> all = root.allRuns();
         if (root.entries() <= STRETCHES * STRETCH_KEYS) {
-            sample.read(root.allRuns(), RangeId.ROOT.first(), RangeId.ROOT.last(), Integer.MAX_VALUE);
-        } else {
-            for (int stretch = 0; stretch < STRETCHES; stretch++) {
-                sample.readAt(root, (double) stretch / STRETCHES, new ArrayList<>());
+            LiveShare whole = new LiveShare(reader);
+            whole.read(all, RangeId.ROOT.first(), RangeId.ROOT.last(), Integer.MAX_VALUE);
+            return whole.allBytes == 0 ? 1 : whole.share();
+        }
+        DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+        for (int number = 0; number < STRETCHES; number++) {
+            LiveShare stretch = new LiveShare(reader);
+            stretch.readFrom(root, hashAfter(all, (number + 0.5) / STRETCHES * root.bytes()));
+            if (stretch.allBytes > 0) {
+                shares.accept(stretch.share());
             }
         }
-        return sample.allBytes == 0 ? 1 : Math.min(1, (double) sample.liveBytes / sample.allBytes);
+        return shares.getCount() == 0 ? 1 : shares.getAverage();
     }
 
-    /** The position, from 0 to 1, counts entries and not hashes: a node of a large cluster holds few of the slots. */
-    private void readAt(RunRange range, double position, List<Run> above) {
-        above.addAll(range.runs());
-        List<RunRange> quarters = CompactionPass.quarters(range);
-        double before =
-                position * quarters.stream().mapToLong(RunRange::entries).sum();
-        for (RunRange quarter : quarters) {
-            if (before < quarter.entries()) {
-                readAt(quarter, before / quarter.entries(), above);
-                return;
+    private double share() {
+        return Math.min(1, (double) liveBytes / allBytes);
+    }
+
+    /** The hash at that position, if all these runs lay end to end. */
+    private static KeyHash hashAfter(List<Run> runs, double bytes) {
+        double left = bytes;
+        for (Run run : runs) {
+            if (left < run.info().bytes()) {
+                return run.hashAt(left / run.info().bytes());
             }
-            before -= quarter.entries();
+            left -= run.info().bytes();
         }
-        RangeId id = range.id();
-        long offset = ((long) (position * 0x1p63) << 1) >>> (2 * id.depth());
-        read(above, new KeyHash(id.first().high() + offset, 0), id.last(), STRETCH_KEYS);
+        return KeyHash.LOWEST;
+    }
+
+    /** The stretch ends with the smallest range that holds its first hash, since other runs hold the hashes after that. */
+    private void readFrom(RunRange root, KeyHash first) {
+        List<Run> newestFirst = new ArrayList<>();
+        RangeId smallest = root.id();
+        for (RunRange range = root; range != null; range = range.towards(first.high())) {
+            newestFirst.addAll(range.runs());
+            smallest = range.isDivided() ? RangeId.of(first.high(), range.id().depth() + 1) : range.id();
+        }
+        read(newestFirst, first, smallest.last(), STRETCH_KEYS);
     }
 
     private void read(List<Run> newestFirst, KeyHash first, KeyHash last, int mostKeys) {

@@ -11,6 +11,7 @@ import dev.quorate.server.storage.StorageStats.CompactionProgress;
 import dev.quorate.server.storage.StorageStats.ConversionProgress;
 import dev.quorate.server.storage.StorageStats.FileUsage;
 import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.server.storage.lmdb.TableSizes;
 import dev.quorate.server.storage.runs.DamagedBlockException;
 import dev.quorate.server.storage.runs.Merge;
 import dev.quorate.server.storage.runs.MergeAdvisor;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * {@link Compactions}, sets the threshold of merges, and sizes the {@link SpareFile}. docs/internals/space.md has the rules.
  */
 public final class SpaceKeeper implements MergeAdvisor {
+    /** The most entries that a flush writes in one of its small transactions. Each may change a page of its own. */
+    public static final int TRANSACTION_ENTRIES = 8192;
+
     private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -197,6 +201,7 @@ public final class SpaceKeeper implements MergeAdvisor {
         metrics.gauge("storage_live_bytes", "Estimate of the live data", () -> usage().liveBytes());
         metrics.gauge("storage_disk_in_use_bytes", "All files of the node", () -> usage().inUseBytes());
         metrics.gauge("storage_spare_bytes", "Room held for deletes on a full disk", () -> usage().spareBytes());
+        metrics.gauge("storage_order_bytes", "Index of the sort keys of all groups", tables.sizes()::orderBytes);
         metrics.gauge(
                 "storage_index_bytes",
                 "Page cache that filters and block indexes need",
@@ -351,22 +356,33 @@ public final class SpaceKeeper implements MergeAdvisor {
         return garbage * runFileBytes(root) / Math.max(1, root.fileBytes());
     }
 
+    /**
+     * The pages that {@code data.mdb} lacks to delete entries of the table order. LMDB copies each page that it changes, and uses the former one again two
+     * transactions later.
+     */
+    static long spareForOrder(TableSizes sizes) {
+        long copied = Math.min(sizes.orderBytes(), 2L * TRANSACTION_ENTRIES * sizes.pageBytes());
+        return Math.max(0, copied - sizes.reusableBytes());
+    }
+
     /** Room to flush two memory tables, and then for the largest merge. A node with few runs has little to free, and keeps little. */
-    static long spareBytes(RunRange root, long tableBytes, long diskBytes) {
+    static long spareBytes(RunRange root, long tableBytes, long orderBytes, long diskBytes) {
         long ofFlushes = Math.min(2 * tableBytes, root.fileBytes() / 2);
         long ofValues = root.values().runs().stream()
                 .mapToLong(file -> file.info().fileBytes())
                 .max()
                 .orElse(0);
         return Math.min(
-                ofFlushes + Math.max(ofValues, CompactionPass.largestMergeBytes(root, ofFlushes)), diskBytes / 4);
+                ofFlushes + orderBytes + Math.max(ofValues, CompactionPass.largestMergeBytes(root, ofFlushes)),
+                diskBytes / 4);
     }
 
     /** @param mayShrink false under load, where the largest range changes with each merge */
     private void keepSpare(long nanos, boolean mayShrink) {
         SpareFile spare = room.spare();
         spare.measure();
-        long wanted = spareBytes(runs.root(), merger.policy().tableBytes(), disk.totalBytes());
+        long wanted =
+                spareBytes(runs.root(), merger.policy().tableBytes(), spareForOrder(tables.sizes()), disk.totalBytes());
         if (room.lacksSpare()) {
             restoreSpare(wanted, nanos);
             return;

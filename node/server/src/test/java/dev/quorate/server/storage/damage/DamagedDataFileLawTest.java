@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.OrderChecksum;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -82,6 +83,8 @@ class DamagedDataFileLawTest {
         WriteBatch batch = new WriteBatch();
         for (int i = 0; i < 100; i++) {
             batch.andAdd(new LeafDelta(random.nextInt(500), random.nextLong(), 1));
+            Bytes inOrder = Bytes.utf8("key-" + random.nextInt(400));
+            batch.andPut(Table.ORDER, inOrder, OrderChecksum.of(inOrder));
             for (Table table : INDEXES) {
                 batch.andPut(
                         table, Bytes.utf8("key-" + random.nextInt(400)), Bytes.utf8("v".repeat(random.nextInt(30))));
@@ -119,7 +122,7 @@ class DamagedDataFileLawTest {
             }
         });
         if (runsAllSeeds()) {
-            assertThat(outcomes).contains("refused", "whole", "MERKLE", "HINTS", "DUE", "MARKS", "CHANGES");
+            assertThat(outcomes).contains("refused", "whole", "MERKLE", "HINTS", "DUE", "MARKS", "CHANGES", "ORDER");
         }
     }
 

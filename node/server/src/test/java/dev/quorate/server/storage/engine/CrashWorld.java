@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage.Entry;
@@ -16,6 +15,7 @@ import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.damage.TestTables;
 import dev.quorate.server.storage.lmdb.LmdbReader;
 import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.server.storage.memtable.MemoryTable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -190,7 +190,7 @@ final class CrashWorld implements AutoCloseable {
             return;
         }
         if (flush == null) {
-            flush = new Flusher.FlushPlan(List.of(table), 1 << 20, FLUSH_ENTRIES);
+            flush = new Flusher.FlushPlan(List.of(table), EnumSet.allOf(Table.class), 1 << 20, FLUSH_ENTRIES);
         }
         List<TableMutation> changes = flush.next();
         boolean last = !flush.hasNext();
@@ -288,7 +288,8 @@ final class CrashWorld implements AutoCloseable {
         for (Table table : Table.values()) {
             Map<Bytes, Bytes> entries = new TreeMap<>();
             LmdbReader.Found onDisk = reader.scan(table, KeyRange.ALL, EVERYTHING);
-            for (Entry entry : ScanMerge.page(List.of(active), TableScan.ascending(table, KeyRange.ALL, EVERYTHING), onDisk)
+            for (Entry entry : ScanMerge.page(
+                            List.of(active), TableScan.ascending(table, KeyRange.ALL, EVERYTHING), onDisk)
                     .entries()) {
                 entries.put(entry.key(), entry.value());
             }

@@ -16,6 +16,7 @@ import dev.quorate.server.storage.memtable.MemoryTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +40,7 @@ class FlusherTest {
         }
         table.apply(1, batch.andDelete(Table.META, Bytes.utf8("gone")));
         table.freeze();
-        Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), 1000, 8);
+        Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), EnumSet.allOf(Table.class), 1000, 8);
         List<TableMutation> all = new ArrayList<>();
         while (plan.hasNext()) {
             List<TableMutation> transaction = plan.next();
@@ -61,7 +62,7 @@ class FlusherTest {
                             .andAdd(new LeafDelta(i % 2, 1L << i, 1)));
         }
         table.freeze();
-        Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), 1000, 8);
+        Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), EnumSet.allOf(Table.class), 1000, 8);
         List<TableMutation> transaction = List.of();
         while (plan.hasNext()) {
             assertThat(transaction).noneMatch(change -> change.table() == Table.MERKLE);

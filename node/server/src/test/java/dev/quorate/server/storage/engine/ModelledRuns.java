@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs without threads, beside a map of what they must hold. */
 public final class ModelledRuns implements AutoCloseable {
+    /** The keys from this number on are one group, so their hashes begin alike. */
+    public static final int FIRST_OF_GROUP = 1 << 30;
+
     private static final int REMOVED = -1;
 
     private final Path directory;
@@ -50,6 +53,11 @@ public final class ModelledRuns implements AutoCloseable {
         return new KeyHash(new SplittableRandom(number).nextLong(), number).toBytes();
     }
 
+    private static Bytes keyInGroup(int number) {
+        long group = 0x9abc_def0L << Integer.SIZE;
+        return new KeyHash(group | new SplittableRandom(number).nextLong() >>> Integer.SIZE, number).toBytes();
+    }
+
     public LmdbTables tables() {
         return tables;
     }
@@ -64,8 +72,10 @@ public final class ModelledRuns implements AutoCloseable {
         Arrays.fill(value, (byte) lsn);
         WriteBatch batch =
                 WriteBatch.put(Table.META, Bytes.utf8("other-" + lsn), Bytes.owning(new byte[otherBytes + 1]));
-        List<TableMutation> records = keys.mapToObj(key ->
-                        new TableMutation(Table.DATA, key(key), valueBytes == REMOVED ? null : Bytes.owning(value)))
+        List<TableMutation> records = keys.mapToObj(key -> new TableMutation(
+                        Table.DATA,
+                        key < FIRST_OF_GROUP ? key(key) : keyInGroup(key),
+                        valueBytes == REMOVED ? null : Bytes.owning(value)))
                 .toList();
         batch.changes().addAll(records);
         MemoryTables memory = new MemoryTables(1 << 20);

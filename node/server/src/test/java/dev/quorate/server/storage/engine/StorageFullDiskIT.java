@@ -5,9 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.OrderChecksum;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Durable;
+import dev.quorate.core.storage.Storage.Entry;
+import dev.quorate.core.storage.Storage.KeyRange;
+import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.Pressure;
+import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -17,6 +22,8 @@ import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.StorageConfig.ReadMode;
 import dev.quorate.server.storage.StorageStats;
 import dev.quorate.server.storage.TestLoop;
+import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.server.storage.lmdb.TableSizes;
 import dev.quorate.server.storage.space.SpaceAccess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +31,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +95,74 @@ class StorageFullDiskIT {
             again.close();
             assertThat(fatal).isNotDone();
         }
+    }
+
+    /** With long sort keys and small values, the index is half of the data. Each deletion changes a page of it, which LMDB has to copy first. */
+    @Test
+    void erasedKeysOfGroupsMakeRoomOnADiskWithoutAnyFreeSpace() throws IOException, InterruptedException {
+        int keys = 4000;
+        try (Ballast disk = Ballast.onNewDisk(temporary.resolve("small-disk"), 48)) {
+            StorageConfig config = config(disk.mount(), 0, 0);
+            LmdbStorage filled = open(config, true);
+            changeGroups(filled, WriteKind.CLIENT_PUT, IntStream.range(0, keys));
+            filled.compact();
+            await().atMost(PATIENCE).until(() -> stats(filled).compaction() == null);
+            TableSizes sizes = filled.shared().tables.sizes();
+            long orderBytes = sizes.orderBytes();
+            assertThat(orderBytes).isGreaterThan(keys * 400L);
+            await().atMost(PATIENCE)
+                    .until(() -> SpaceAccess.spareBytes(filled.shared().room) + sizes.reusableBytes() > orderBytes);
+            long runBytes = filled.shared().tables.runs().root().fileBytes();
+            filled.halt();
+            disk.leave(0);
+
+            LmdbStorage storage = open(config);
+            changeGroups(
+                    storage,
+                    WriteKind.BACKGROUND_DELETE,
+                    IntStream.range(0, keys).filter(key -> key % 10 != 0));
+            storage.compact();
+            LmdbTables tables = storage.shared().tables;
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(tables.runs().root().fileBytes()).isLessThan(runBytes / 4);
+                assertThat(tables.sizes().orderBytes()).isLessThan(orderBytes / 2);
+                assertThat(refusal(storage, WriteKind.CLIENT_PUT))
+                        .as(stats(storage).toString())
+                        .isNull();
+            });
+            storage.halt();
+
+            LmdbStorage again = open(config);
+            Page left = loop.await(loop.<CompletionStage<Page>>call(
+                    () -> again.scan(Table.ORDER, KeyRange.ALL, new ScanBudget(keys, Integer.MAX_VALUE))));
+            assertThat(left.entries().stream().map(Entry::key))
+                    .containsExactlyInAnyOrderElementsOf(IntStream.range(0, keys / 10)
+                            .mapToObj(tenth -> inOrder(10 * tenth))
+                            .toList());
+            again.close();
+            assertThat(fatal).isNotDone();
+        }
+    }
+
+    /** Writes or erases records together with their entries of the table order. */
+    private void changeGroups(LmdbStorage storage, WriteKind kind, IntStream keys) {
+        keys.forEach(key -> {
+            if (refusal(storage, kind) != null) {
+                await().atMost(PATIENCE).until(() -> refusal(storage, kind) == null);
+            }
+            Bytes entry = inOrder(key);
+            WriteBatch batch = kind == WriteKind.CLIENT_PUT
+                    ? WriteBatch.put(Table.DATA, ModelledRuns.key(key), Bytes.owning(new byte[entry.length()]))
+                            .andPut(Table.ORDER, entry, OrderChecksum.of(entry))
+                    : new WriteBatch()
+                            .andDelete(Table.DATA, ModelledRuns.key(key))
+                            .andDelete(Table.ORDER, entry);
+            loop.await(loop.<CompletionStage<Durable>>call(() -> storage.commit(batch)));
+        });
+    }
+
+    private static Bytes inOrder(int key) {
+        return ModelledRuns.key(key).concat(Bytes.owning(new byte[400]));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.quorate.server.storage.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.server.storage.engine.ModelledRuns;
@@ -57,6 +58,31 @@ class CompactionsTest {
         assertThat(liveShare()).isBetween(0.63, 0.70);
         runs.flushDeletes(IntStream.range(0, 2 * KEYS), 0);
         assertThat(liveShare()).isZero();
+    }
+
+    @Test
+    void theGarbageOfOneDominantGroupIsFound() throws IOException {
+        runs.flush(group(3 * KEYS), 100, 0);
+        assertThat(liveShare()).isEqualTo(1);
+        runs.flush(group(3 * KEYS), 100, 0);
+        assertThat(liveShare()).isCloseTo(4.0 / 7, within(0.05));
+        runs.merge(RangeId.ROOT, true);
+        runs.flushDeletes(group(3 * KEYS), 0);
+        assertThat(liveShare()).isCloseTo(120.0 / (4 * 120 + 3 * 20), within(0.05));
+    }
+
+    @Test
+    void theSpareCoversTheQuarterOfADominantGroup() throws IOException {
+        runs.flush(group(3 * KEYS), 100, 0);
+        runs.merge(RangeId.ROOT, true);
+        runs.flush(group(4 * KEYS).skip(3 * KEYS), 100, 0);
+        long spare = SpaceKeeper.spareBytes(runs.root(), 256 << 10, 0, 1L << 40);
+        runs.merge(RangeId.ROOT, true);
+        assertThat(spare - (2 * 256 << 10)).isGreaterThanOrEqualTo(CompactionPass.largestMergeBytes(runs.root(), 0));
+    }
+
+    private static IntStream group(int keys) {
+        return IntStream.range(ModelledRuns.FIRST_OF_GROUP, ModelledRuns.FIRST_OF_GROUP + keys);
     }
 
     @Test
@@ -141,13 +167,14 @@ class CompactionsTest {
     @Test
     void theSpareCoversAQuarterWithWhatComesDownToIt() throws IOException {
         runs.flush(IntStream.range(KEYS, KEYS + 1500), 100, 0);
-        long spare = SpaceKeeper.spareBytes(runs.root(), 16 << 10, 1L << 40);
+        long spare = SpaceKeeper.spareBytes(runs.root(), 16 << 10, 0, 1L << 40);
         runs.merge(RangeId.ROOT, true);
         assertThat(spare)
                 .isBetween(
                         CompactionPass.largestMergeBytes(runs.root(), 0),
                         runs.root().fileBytes() / 3);
-        assertThat(SpaceKeeper.spareBytes(RunRange.EMPTY, 32 << 20, 1L << 40)).isZero();
+        assertThat(SpaceKeeper.spareBytes(RunRange.EMPTY, 32 << 20, 0, 1L << 40))
+                .isZero();
     }
 
     @Test
