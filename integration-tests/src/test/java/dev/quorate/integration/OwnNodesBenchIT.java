@@ -92,6 +92,17 @@ final class OwnNodesBenchIT {
         assertThat(folder.resolve(".quorate/types-etcd")).doesNotExist();
     }
 
+    /** A query or a set that gives fewer than 20 values counts as a failure. */
+    @Test
+    void typesMeasuresGroupsWithoutAFailure() throws Exception {
+        String report = bench(
+                "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
+
+        assertThat(report.lines().filter(line -> line.contains(" +- ")))
+                .hasSize(4)
+                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
+    }
+
     @Test
     void compareMeasuresEveryStoreAndDrawsTheSameChartFromTheSavedResult() throws Exception {
         assumeTrue(succeeds("valkey-server --version && etcd --version"), "needs valkey-server and etcd");

@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks.cluster;
 
 import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.PipelineTarget;
@@ -177,6 +178,14 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     protected final Target pipeline(RunningCluster cluster, int valueSize, boolean missingIsFailure) {
         byte[] value = LoadOptions.value(valueSize);
         return PipelineTarget.plain(cluster.access(), options().timeout(), value, missingIsFailure);
+    }
+
+    /** Checks an option that asks for groups, before any node starts. */
+    protected final void requireGroups(String option, long least, long given) {
+        CommandFailure.require(
+                given >= least && given <= KeyGroups.MOST, option + " must be " + least + " to " + KeyGroups.MOST);
+        CommandFailure.require(
+                shape().level() >= Feature.GROUPS.level(), option + " needs the latest level: leave out --first-level");
     }
 
     protected final void fill(Target target, long keys) throws InterruptedException {

@@ -3,6 +3,7 @@ package dev.quorate.benchmarks.cluster;
 import static dev.quorate.benchmarks.report.Text.format;
 
 import dev.quorate.benchmarks.load.ClientAccess;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Measurement;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -119,6 +121,15 @@ public final class RunningCluster implements AutoCloseable {
     /** Runs a command of kvctl that must succeed. */
     public void administer(String... arguments) throws InterruptedException {
         setup.kvctl(nodes().get(0), arguments);
+    }
+
+    /** Creates a bucket of the type latest for the keys of {@link KeyGroups}. Without a separator, it is an ordinary bucket with the same keys. */
+    public void createLatest(String bucket, boolean withSeparator) throws InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("bucket", "create", bucket, "--type", "latest"));
+        if (withSeparator) {
+            arguments.addAll(List.of("--separator", KeyGroups.SEPARATOR));
+        }
+        administer(arguments.toArray(String[]::new));
     }
 
     /** The JSON of {@code kvctl cluster status}, which waits a second for each node. Empty if the first node does not answer. */

@@ -7,8 +7,11 @@ import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.KeyDistribution;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Measurement;
+import dev.quorate.benchmarks.load.Mix;
+import dev.quorate.benchmarks.load.NewestTarget;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.UnaryTarget;
@@ -20,6 +23,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,11 +37,16 @@ import picocli.CommandLine.Option;
             "Half reads and half writes of 100 B, 64 in flight. Cassandra has its defaults, so it answers before its log is synced;"
                     + " Quorate does not. Both run without TLS. Cassandra is paused during Quorate's turns. It needs Linux, Java 17 and 10 GB of memory.",
             "",
+            "With --groups, each operation reads the newest 20 values of a partition that has 100.",
+            "",
             "Start it in a checkout, with the script that fetches Cassandra:",
-            "  benchmarks/cassandra/compare"
+            "  benchmarks/cassandra/compare",
+            "  benchmarks/cassandra/compare --groups 1000"
         })
 public final class BenchCassandraCommand extends OwnNodesCommand {
     private static final long KEYS = 100_000;
+    private static final int GROUP_KEYS = 100;
+    private static final String GROUPED_BUCKET = "grouped";
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
 
@@ -61,40 +71,77 @@ public final class BenchCassandraCommand extends OwnNodesCommand {
             description = "Heap of each Cassandra node. Default: ${DEFAULT-VALUE}.")
     private String cassandraHeap = "2g";
 
+    @Option(
+            names = "--groups",
+            paramLabel = "NUMBER",
+            description = "Compare queries in so many partitions, instead of single keys.")
+    private @Nullable Long groups;
+
     @Override
     protected ExitCode run() throws Exception {
         require(rounds >= 1, "--rounds must be at least 1");
-        byte[] value = LoadOptions.value(VALUE_SIZE);
+        if (groups != null) {
+            requireGroups("--groups", 1, groups);
+        }
         Path folder = directory("cassandra");
         try (CassandraCluster cassandra = new CassandraCluster(
                         folder.resolve("theirs"), terminal().environment(), cassandraHeap);
-                RunningCluster quorate = start(folder.resolve("ours"), OtherStore.NODES, shape().withTls(false));
-                Target sdk = pipeline(quorate, VALUE_SIZE, true);
-                Target unary = UnaryTarget.plain(
-                        quorate.access(), options().timeout(), value, ReadOptions.getDefaultInstance())) {
+                RunningCluster quorate = start(folder.resolve("ours"), OtherStore.NODES, shape().withTls(false))) {
             say("starting Cassandra");
             cassandra.start();
-            Contender theirs = cassandra.connect(key -> value);
-            try {
-                return compare(
-                        theirs,
-                        new Contender("Quorate, Java SDK", StoreSetting.QUORATE, sdk, quorate.processes()),
-                        new Contender("Quorate, unary calls", StoreSetting.QUORATE, unary, quorate.processes()));
-            } finally {
-                theirs.target().close();
-            }
+            return groups == null
+                    ? compareSingleKeys(cassandra, quorate)
+                    : compareQueries(cassandra, quorate, KeyGroups.of(groups));
         }
     }
 
-    private ExitCode compare(Contender theirs, Contender sdk, Contender unary)
+    private ExitCode compareSingleKeys(CassandraCluster cassandra, RunningCluster quorate)
             throws IOException, InterruptedException {
+        byte[] value = LoadOptions.value(VALUE_SIZE);
         Workload.DataSet data = new Workload.DataSet(KEYS, List.of(VALUE_SIZE));
-        List<Workload> workload = data.workloads(List.of(Workload.YcsbMix.A), List.of(KeyDistribution.uniform));
+        try (Target sdk = pipeline(quorate, VALUE_SIZE, true);
+                Target unary = UnaryTarget.plain(
+                        quorate.access(), options().timeout(), value, ReadOptions.getDefaultInstance())) {
+            return compare(
+                    cassandra.connect(key -> value),
+                    List.of(
+                            new Contender("Quorate, Java SDK", StoreSetting.QUORATE, sdk, quorate.processes()),
+                            new Contender("Quorate, unary calls", StoreSetting.QUORATE, unary, quorate.processes())),
+                    data.workloads(List.of(Workload.YcsbMix.A), List.of(KeyDistribution.uniform)),
+                    data.keys());
+        }
+    }
+
+    private ExitCode compareQueries(CassandraCluster cassandra, RunningCluster quorate, KeyGroups partitions)
+            throws IOException, InterruptedException {
+        byte[] value = LoadOptions.value(VALUE_SIZE);
+        quorate.createLatest(GROUPED_BUCKET, true);
+        try (Target sdk =
+                new NewestTarget(quorate.access(), options().timeout(), GROUPED_BUCKET, null, partitions, value)) {
+            return compare(
+                    cassandra.connect(key -> value, partitions),
+                    List.of(new Contender("Quorate, Java SDK", StoreSetting.QUORATE, sdk, quorate.processes())),
+                    List.of(new Workload(
+                            "the newest " + KeyGroups.NEWEST,
+                            Mix.onlyGets(),
+                            KeyDistribution.uniform.over(partitions.count()))),
+                    partitions.count() * GROUP_KEYS);
+        }
+    }
+
+    /** Closes the target of Cassandra. */
+    private ExitCode compare(Contender theirs, List<Contender> ours, List<Workload> workload, long keys)
+            throws IOException, InterruptedException {
         // Cassandra warms up last, since its compilers would slow the others' warm-up.
-        StoreTurns turns = new StoreTurns(List.of(sdk, unary, theirs), workload, IN_FLIGHT, this::say);
-        turns.prepare(data.keys(), warmUp);
-        turns.measure(rounds, duration);
-        List<Contender> all = List.of(theirs, sdk, unary);
+        List<Contender> inTurn = Stream.concat(ours.stream(), Stream.of(theirs)).toList();
+        try {
+            StoreTurns turns = new StoreTurns(inTurn, workload, IN_FLIGHT, this::say);
+            turns.prepare(keys, warmUp);
+            turns.measure(rounds, duration);
+        } finally {
+            theirs.target().close();
+        }
+        List<Contender> all = Stream.concat(Stream.of(theirs), ours.stream()).toList();
         JsonObject json = document();
         json.add("stores", Json.array(all, Contender::json));
         return report(json, text(all, theirs.measurements()));

@@ -1,5 +1,6 @@
 package dev.quorate.benchmarks.compare;
 
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes of Cassandra on 127.0.0.1 to 127.0.0.3, with the defaults of its release: so its log is synced every ten seconds, not before an
@@ -119,7 +121,12 @@ final class CassandraCluster extends OtherStore {
 
     /** The caller closes its target. */
     Contender connect(UnaryOperator<byte[]> values) {
-        CassandraTarget driver = new CassandraTarget(address(1), values);
+        return connect(values, null);
+    }
+
+    /** @param groups see {@link CassandraTarget} */
+    Contender connect(UnaryOperator<byte[]> values, @Nullable KeyGroups groups) {
+        CassandraTarget driver = new CassandraTarget(address(1), values, groups);
         return new Contender("Cassandra " + driver.release(), StoreSetting.CASSANDRA, driver, processes());
     }
 }

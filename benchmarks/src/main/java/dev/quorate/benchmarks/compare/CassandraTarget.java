@@ -9,6 +9,7 @@ import com.datastax.driver.core.QueryOptions;
 import com.datastax.driver.core.ResultSetFuture;
 import com.datastax.driver.core.Session;
 import com.datastax.driver.core.exceptions.DriverException;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Target;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -24,10 +25,16 @@ final class CassandraTarget implements Target {
     private final PreparedStatement put;
     private final PreparedStatement delete;
     private final UnaryOperator<byte[]> values;
+    private final @Nullable KeyGroups groups;
 
-    /** Creates the table. */
-    CassandraTarget(InetSocketAddress contactPoint, UnaryOperator<byte[]> values) {
+    /**
+     * Creates the table.
+     *
+     * @param groups null for single keys. Otherwise each group is a partition, and a get reads its newest rows
+     */
+    CassandraTarget(InetSocketAddress contactPoint, UnaryOperator<byte[]> values, @Nullable KeyGroups groups) {
         this.values = values;
+        this.groups = groups;
         cluster = Cluster.builder()
                 .addContactPointsWithPorts(List.of(contactPoint))
                 .withPort(contactPoint.getPort())
@@ -39,10 +46,19 @@ final class CassandraTarget implements Target {
         session = cluster.connect();
         session.execute(
                 "CREATE KEYSPACE bench WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
-        session.execute("CREATE TABLE bench.kv (k blob PRIMARY KEY, v blob)");
-        get = session.prepare("SELECT v FROM bench.kv WHERE k = ?");
-        put = session.prepare("INSERT INTO bench.kv (k, v) VALUES (?, ?)");
-        delete = session.prepare("DELETE FROM bench.kv WHERE k = ?");
+        if (groups == null) {
+            session.execute("CREATE TABLE bench.kv (k blob PRIMARY KEY, v blob)");
+            get = session.prepare("SELECT v FROM bench.kv WHERE k = ?");
+            put = session.prepare("INSERT INTO bench.kv (k, v) VALUES (?, ?)");
+            delete = session.prepare("DELETE FROM bench.kv WHERE k = ?");
+        } else {
+            // The order on disk is that of the reads, which is Cassandra's fastest.
+            session.execute("CREATE TABLE bench.kv (k blob, s blob, v blob, PRIMARY KEY (k, s))"
+                    + " WITH CLUSTERING ORDER BY (s DESC)");
+            get = session.prepare("SELECT s, v FROM bench.kv WHERE k = ? LIMIT " + KeyGroups.NEWEST);
+            put = session.prepare("INSERT INTO bench.kv (k, s, v) VALUES (?, ?, ?)");
+            delete = session.prepare("DELETE FROM bench.kv WHERE k = ? AND s = ?");
+        }
     }
 
     String release() {
@@ -52,17 +68,22 @@ final class CassandraTarget implements Target {
     @Override
     public void start(Operation operation, byte[] key, Completion completion) {
         BoundStatement statement = switch (operation) {
-            case GET -> get.bind(ByteBuffer.wrap(key));
-            case PUT -> put.bind(ByteBuffer.wrap(key), ByteBuffer.wrap(values.apply(key)));
-            case DELETE -> delete.bind(ByteBuffer.wrap(key));
+            case GET -> get.bind();
+            case PUT -> put.bind().setBytes("v", ByteBuffer.wrap(values.apply(key)));
+            case DELETE -> delete.bind();
         };
+        statement.setBytes(0, ByteBuffer.wrap(groups == null ? key : groups.prefix(key)));
+        if (groups != null && operation != Operation.GET) {
+            statement.setBytes(1, ByteBuffer.wrap(groups.sortKey(key)));
+        }
         ResultSetFuture answer = session.executeAsync(statement);
         answer.addListener(() -> completion.completed(problem(operation, answer)), Runnable::run);
     }
 
-    private static @Nullable String problem(Operation operation, ResultSetFuture answer) {
+    private @Nullable String problem(Operation operation, ResultSetFuture answer) {
         try {
-            return answer.getUninterruptibly().one() == null && operation == Operation.GET ? "MISSING" : null;
+            int rows = answer.getUninterruptibly().all().size();
+            return operation == Operation.GET && rows < (groups == null ? 1 : KeyGroups.NEWEST) ? "MISSING" : null;
         } catch (DriverException failure) {
             return failure.getClass().getSimpleName();
         }

@@ -10,6 +10,7 @@ import dev.quorate.benchmarks.compare.EtcdCluster;
 import dev.quorate.benchmarks.compare.EtcdTarget;
 import dev.quorate.benchmarks.compare.OtherStore;
 import dev.quorate.benchmarks.load.KeyDistribution;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
@@ -45,7 +46,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "types",
         description = "Compare the throughput of the bucket types on three nodes, and that of etcd.",
-        footer = {"", "Example:", "  kvctl bench types --etcd etcd"})
+        footer = {
+            "",
+            "With --group-keys, it measures a bucket with a separator instead. It compares gets and overwrites with those of an ordinary bucket, a query for"
+                    + " the newest 20 of 100 keys with a set and gets, and that query in one large group with the same in a small one.",
+            "",
+            "Examples:",
+            "  kvctl bench types --etcd etcd",
+            "  kvctl bench types --group-keys 1000000"
+        })
 public final class BenchTypesCommand extends OwnNodesCommand {
     private static final int NODES = 3;
     private static final byte[] VALUE = LoadOptions.value(100);
@@ -56,6 +65,12 @@ public final class BenchTypesCommand extends OwnNodesCommand {
 
     @Option(names = "--keys", paramLabel = "NUMBER", description = "Keys of each bucket. Default: ${DEFAULT-VALUE}.")
     private long keys = 20_000;
+
+    @Option(
+            names = "--group-keys",
+            paramLabel = "NUMBER",
+            description = "Measure groups and queries, with so many keys in the large group.")
+    private @Nullable Long groupKeys;
 
     @Option(
             names = "--in-flight",
@@ -82,10 +97,6 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     private final List<Target> targets = new ArrayList<>();
     private final List<TypeCase> cases = new ArrayList<>();
 
-    /** One load on one bucket or on etcd, with its rounds. */
-    private record TypeCase(
-            String name, Target target, ServerProcesses servers, Mix mix, long keys, List<Measurement> rounds) {}
-
     @Override
     protected ExitCode run() throws Exception {
         require(
@@ -95,16 +106,39 @@ public final class BenchTypesCommand extends OwnNodesCommand {
                 shape().level() >= Feature.BUCKET_TYPES.level(),
                 "bucket types need the latest level: leave out --first-level");
         LoadOptions.checkInFlight(inFlight);
+        if (groupKeys != null) {
+            return measureGroups(groupKeys);
+        }
         try (EtcdCluster etcd = etcd();
                 RunningCluster cluster = start(NODES)) {
             try {
                 addCases(cluster, etcd);
-                takeTurns();
+                takeTurns(List.of(cases));
             } finally {
                 targets.forEach(Target::close);
             }
             return report(etcd == null ? null : etcd.version());
         }
+    }
+
+    private ExitCode measureGroups(long keysOfLargeGroup) throws IOException, InterruptedException {
+        require(etcdProgram == null, "--group-keys cannot be combined with --etcd");
+        requireGroups("--group-keys", KeyGroups.NEWEST, keysOfLargeGroup);
+        requireGroups("--keys", GroupTrial.SMALL, keys);
+        try (RunningCluster cluster = start(NODES);
+                GroupTrial trial = new GroupTrial(cluster, options().timeout(), VALUE, this::say)) {
+            takeTurns(trial.prepare(keys, keysOfLargeGroup));
+            JsonObject json = document();
+            json.addProperty("inFlight", inFlight);
+            json.add("pairs", trial.json());
+            return report(json, heading() + "\n" + trial.text());
+        }
+    }
+
+    private String heading() {
+        return format(
+                "Three nodes, %d keys, values of %d B, %d in flight; medians of %d rounds, and the geometric means of their ratios.\n",
+                keys, VALUE.length, inFlight, rounds);
     }
 
     private @Nullable EtcdCluster etcd() throws InterruptedException {
@@ -121,8 +155,7 @@ public final class BenchTypesCommand extends OwnNodesCommand {
             addMixes(type.name(), bucket(cluster, type.name(), type).writing(WriteCall.of(type)), cluster.processes());
         }
         Target hot = bucket(cluster, "hot", TypeName.linearizable).writing(WriteCall.increment);
-        cases.add(new TypeCase(
-                "linearizable, increments of one key", hot, cluster.processes(), Mix.onlyPuts(), 1, new ArrayList<>()));
+        cases.add(new TypeCase("linearizable, increments of one key", hot, cluster.processes(), Mix.onlyPuts(), 1));
         if (etcd != null) {
             etcd.start();
             Target target = new EtcdTarget(etcd.addresses(), options().timeout(), key -> VALUE);
@@ -148,44 +181,42 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     private void addMixes(String name, Target target, ServerProcesses servers) throws InterruptedException {
         fill(target, keys);
         for (Mix mix : List.of(Mix.onlyGets(), Mix.onlyPuts(), Mix.half())) {
-            cases.add(new TypeCase(name, target, servers, mix, keys, new ArrayList<>()));
+            cases.add(new TypeCase(name, target, servers, mix, keys));
         }
     }
 
-    private void takeTurns() throws InterruptedException {
+    private void takeTurns(List<List<TypeCase>> compared) throws InterruptedException {
         Random seeds = new Random(1);
         new Turns(warmUp, rounds, this::say)
-                .take(
-                        cases,
+                .takeInGroups(
+                        compared,
                         (one, round) -> measure(one, seeds.nextLong()),
-                        (one, measured) -> one.rounds.add(measured));
+                        (one, measured) -> one.rounds().add(measured));
     }
 
     private Measurement measure(TypeCase one, long seed) throws InterruptedException {
-        Load load = Loads.closed(one.target, inFlight, one.mix, KeyDistribution.uniform.over(one.keys), seed);
-        return Loads.measured(load, one.servers, SETTLE, duration);
+        Load load = Loads.closed(one.target(), inFlight, one.mix(), KeyDistribution.uniform.over(one.keys()), seed);
+        return Loads.measured(load, one.servers(), SETTLE, duration);
     }
 
     private ExitCode report(@Nullable String etcd) throws IOException, InterruptedException {
         JsonObject json = document();
         json.addProperty("inFlight", inFlight);
-        json.add("cases", Json.array(cases, BenchTypesCommand::json));
-        StringBuilder text = new StringBuilder(format(
-                "Three nodes, %d keys, values of %d B, %d in flight; medians of %d rounds, and the geometric means of their ratios.\n",
-                keys, VALUE.length, inFlight, rounds));
+        json.add("cases", Json.array(cases, TypeCase::json));
+        StringBuilder text = new StringBuilder(heading());
         text.append("A write of a counter is an increment, and one of a set adds its only item again.\n\n");
         text.append(
                 "|Bucket|Reads|Op/s|To siblings|To etcd|Nodes' CPU, us/op|Failed|\n|---|---|---|---|---|---|---|\n");
         for (TypeCase one : cases) {
             text.append(format(
                     "|%s|%d %%|%.0f|%s|%s|%.1f|%d|\n",
-                    one.name,
-                    one.mix.getPercent(),
-                    Spread.median(one.rounds, Measurement::throughput),
+                    one.name(),
+                    one.mix().getPercent(),
+                    Spread.median(one.rounds(), Measurement::throughput),
                     ratio(one, TypeName.siblings.name()),
                     ratio(one, etcd),
-                    Spread.median(one.rounds, Measurement::serverCpuMicros),
-                    one.rounds.stream().mapToLong(Measurement::failed).sum()));
+                    Spread.median(one.rounds(), Measurement::serverCpuMicros),
+                    one.failed()));
         }
         return report(json, text.toString());
     }
@@ -193,22 +224,13 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     /** Empty if no other case of that name has the same load. */
     private String ratio(TypeCase one, @Nullable String base) {
         return cases.stream()
-                .filter(other -> other.name.equals(base)
-                        && !one.name.equals(base)
-                        && other.mix.equals(one.mix)
-                        && other.keys == one.keys)
-                .map(other -> Ratio.byTurns(one.rounds, other.rounds, Measurement::throughput)
+                .filter(other -> other.name().equals(base)
+                        && !one.name().equals(base)
+                        && other.mix().equals(one.mix())
+                        && other.keys() == one.keys())
+                .map(other -> Ratio.byTurns(one.rounds(), other.rounds(), Measurement::throughput)
                         .text())
                 .findFirst()
                 .orElse("");
-    }
-
-    private static JsonObject json(TypeCase one) {
-        JsonObject json = new JsonObject();
-        json.addProperty("name", one.name);
-        json.addProperty("mix", one.mix.toString());
-        json.addProperty("keys", one.keys);
-        json.add("rounds", Json.array(one.rounds, Measurement::json));
-        return json;
     }
 }

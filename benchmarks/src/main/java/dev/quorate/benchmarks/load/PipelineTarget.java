@@ -33,10 +33,15 @@ public final class PipelineTarget implements Target {
 
     /** For the default bucket, with its R and W. */
     public static PipelineTarget plain(ClientAccess nodes, Duration timeout, byte[] value, boolean missingIsFailure) {
+        return plain(nodes, timeout, "default", value, missingIsFailure);
+    }
+
+    public static PipelineTarget plain(
+            ClientAccess nodes, Duration timeout, String bucket, byte[] value, boolean missingIsFailure) {
         return new PipelineTarget(
                 nodes.sdk(),
                 timeout,
-                "default",
+                bucket,
                 key -> value,
                 missingIsFailure,
                 ReadOptions.DEFAULT,

@@ -5,17 +5,24 @@ import static dev.quorate.benchmarks.report.Text.format;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.load.BenchKey;
+import dev.quorate.benchmarks.load.KeyDistribution;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Mix;
+import dev.quorate.benchmarks.load.OpenLoop;
+import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.benchmarks.scaling.JoinTrial.Moved;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Table;
@@ -47,13 +54,18 @@ import picocli.CommandLine.Option;
             "With --only turns, one node joins under that load while the transfers run and pause by turns. Use it on a"
                     + " machine whose speed varies.",
             "",
+            "With --group-keys, one group of a bucket with a separator is written while a node is stopped. Anti-entropy repairs it, and then it moves,"
+                    + " because a fourth node replaces that node. The other keys meanwhile get a third of the highest rate.",
+            "",
             "Examples:",
             "  kvctl bench join",
-            "  kvctl bench join --only load --key-count 1000000"
+            "  kvctl bench join --only load --key-count 1000000",
+            "  kvctl bench join --group-keys 1000000"
         })
 public final class BenchJoinCommand extends OwnNodesCommand {
     private static final int NODES = 3;
     private static final int USERS = 64;
+    private static final String GROUPED_BUCKET = "grouped";
     /** The least weight: the node keeps a slot or two. */
     private static final double NEARLY_NOTHING = 0.001;
 
@@ -89,6 +101,12 @@ public final class BenchJoinCommand extends OwnNodesCommand {
     private long keys = 20_000;
 
     @Option(
+            names = "--group-keys",
+            paramLabel = "NUMBER",
+            description = "Measure the repair and the move of one group with so many keys.")
+    private @Nullable Long groupKeys;
+
+    @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             description = "Size of each value, in bytes. Default: ${DEFAULT-VALUE}.")
@@ -120,13 +138,23 @@ public final class BenchJoinCommand extends OwnNodesCommand {
 
     @Override
     protected Map<String, String> overrides() {
-        return Map.of("QUORATE_TRANSFER_PURGE_DELAY", "1s");
+        // Hints would deliver the group before anti-entropy does.
+        return groupKeys == null
+                ? Map.of("QUORATE_TRANSFER_PURGE_DELAY", "1s")
+                : Map.of("QUORATE_HANDOFF_SETTLE", "1h");
     }
 
     @Override
     protected ExitCode run() throws Exception {
         LoadOptions.checkKeys("--key-count", keys);
         LoadOptions.checkValueSize("--value-size", 0, valueSize);
+        if (groupKeys != null) {
+            CommandFailure.require(only == null, "--group-keys cannot be combined with --only");
+            requireGroups("--group-keys", 1, groupKeys);
+            CommandFailure.require(
+                    groupKeys >= 10 * keys,
+                    "--group-keys must be at least ten times --key-count, so that its traffic stands out");
+        }
         try (RunningCluster cluster = start(NODES);
                 Target target = pipeline(cluster, valueSize, true);
                 AdminConnection admin = AdminConnection.of(
@@ -135,6 +163,9 @@ public final class BenchJoinCommand extends OwnNodesCommand {
             fill(target, keys);
             ServerProcesses first = cluster.processes();
             JoinTrial trial = new JoinTrial(cluster, admin, heap(), patience);
+            if (groupKeys != null) {
+                return measureLargeGroup(cluster, trial, target, groupKeys);
+            }
             if (only == Part.turns) {
                 JoinByTurns result = byTurns(trial, first, Loads.uniform(target, USERS, Mix.half(), keys));
                 JsonObject json = json();
@@ -150,6 +181,43 @@ public final class BenchJoinCommand extends OwnNodesCommand {
             }
         }
         return report(json(), text());
+    }
+
+    private ExitCode measureLargeGroup(RunningCluster cluster, JoinTrial trial, Target others, long count)
+            throws IOException, InterruptedException {
+        List<ClusterFile.Node> last = cluster.nodes().subList(NODES - 1, NODES);
+        cluster.createLatest(GROUPED_BUCKET, true);
+        cluster.cluster().stop(last);
+        try (Target group = KeyGroups.of(1)
+                .in(PipelineTarget.plain(
+                        cluster.access(), options().timeout(), GROUPED_BUCKET, LoadOptions.value(valueSize), true))) {
+            fill(group, count);
+        }
+        cluster.startAgain();
+        trial.start(1);
+        trial.stageLeave(last);
+        say("warming up for " + Text.span(warmUp.toMillis() / 1e3));
+        Load closed = Loads.uniform(others, USERS, Mix.half(), keys);
+        Duration half = warmUp.dividedBy(2);
+        double rate = Math.max(
+                1, Loads.measured(closed, cluster.processes(), half, half).throughput() / 3);
+        Load load = new OpenLoop(others, Work.random(Mix.half(), KeyDistribution.uniform.over(keys), 1), rate);
+        LargeGroupTrial large =
+                new LargeGroupTrial(cluster, trial, load, duration, count * (BenchKey.sizeBytes() + valueSize));
+        load.start();
+        try {
+            say("repairing the group");
+            large.repair();
+            say("moving the group");
+            large.move();
+        } finally {
+            load.stop();
+        }
+        JsonObject json = json();
+        json.addProperty("groupKeys", count);
+        json.addProperty("rate", Math.round(rate));
+        json.add("largeGroup", large.json());
+        return report(json, format("A group of %,d keys, beside %,.0f operations/s.\n\n", count, rate) + large.text());
     }
 
     private void joinAndLeave(JoinTrial trial, ServerProcesses first, int count)

@@ -58,7 +58,7 @@ record JoinByTurns(int turns, int moves, double seconds, Ratio kept, Ratio throu
             if (left == 0) {
                 return new JoinByTurns(kept.size(), moves, seconds, Ratio.of(kept), Ratio.of(throughput), failed);
             }
-            trial.requirePatience(seconds);
+            trial.requirePatience(seconds, "slots still move");
         }
     }
 

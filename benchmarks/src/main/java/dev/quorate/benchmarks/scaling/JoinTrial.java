@@ -99,10 +99,10 @@ final class JoinTrial {
         admin.change(stubs -> stubs.cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance()));
     }
 
-    /** Fails if slots have moved for longer than the user allows. */
-    void requirePatience(double seconds) {
+    /** Fails if a change has taken longer than the user allows. */
+    void requirePatience(double seconds, String state) {
         if (seconds > patience.toSeconds()) {
-            throw tooLate("slots still move");
+            throw tooLate(state);
         }
     }
 

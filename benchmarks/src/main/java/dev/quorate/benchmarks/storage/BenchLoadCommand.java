@@ -8,6 +8,7 @@ import dev.quorate.benchmarks.cluster.ClusterShape;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.KeyDistribution;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
@@ -47,13 +48,18 @@ import picocli.CommandLine.Option;
             "",
             "With --versus, a node of another build takes turns with this one, and only the load is measured. A turn includes its flushes and merges.",
             "",
+            "With --groups, two nodes take such turns with the same keys. Only the bucket of the first has a separator, so the ratio is the cost of the index"
+                    + " of sort keys. Each new key goes to the next group.",
+            "",
             "Examples:",
             "  kvctl bench load --keys 100000000",
-            "  kvctl bench load --keys 500000 --value-size 4000 --versus ../quorate-before"
+            "  kvctl bench load --keys 500000 --value-size 4000 --versus ../quorate-before",
+            "  kvctl bench load --keys 2000000 --groups 10000"
         })
 public final class BenchLoadCommand extends OwnNodesCommand {
     private static final int PARTS = 10;
     private static final String SMALL_BUCKET = "small";
+    private static final String GROUPED_BUCKET = "grouped";
     private static final int SMALL_KEYS = 1_000;
     private static final List<Integer> COLD_IN_FLIGHT = List.of(1, 64);
 
@@ -73,6 +79,12 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private @Nullable Path other;
 
     @Option(
+            names = "--groups",
+            paramLabel = "NUMBER",
+            description = "Compare a bucket with so many partition keys with an ordinary one.")
+    private @Nullable Long groups;
+
+    @Option(
             names = "--duration",
             paramLabel = "DURATION",
             defaultValue = "10s",
@@ -82,8 +94,12 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private final JsonObject json = document();
     private final StringBuilder text = new StringBuilder();
 
-    /** The node of one build, with the tenths that it has taken. */
-    private record Side(StorageNode node, List<Measurement> tenths) {}
+    /** One of two nodes that are compared, with the tenths that it has taken. */
+    private record Side(String title, StorageNode node, List<Measurement> tenths) {
+        Side(String title, StorageNode node) {
+            this(title, node, new ArrayList<>());
+        }
+    }
 
     @Override
     protected ExitCode run() throws Exception {
@@ -92,7 +108,9 @@ public final class BenchLoadCommand extends OwnNodesCommand {
         json.addProperty("keys", keys);
         json.addProperty("valueSize", valueSize);
         text.append(format("One node, %,d keys with values of %,d B, heap %s.\n\n", keys, valueSize, heap()));
-        if (other == null) {
+        if (groups != null) {
+            compareWithOrdinaryBucket(groups);
+        } else if (other == null) {
             measureAlone();
         } else {
             compareWith(launcherIn(other));
@@ -118,7 +136,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
                         (long) SMALL_KEYS * part / PARTS,
                         SMALL_KEYS * (part + 1L) / PARTS,
                         Until.ANSWERED);
-                tenths.add(putPart(node, part, Until.ANSWERED));
+                tenths.add(putPart(node, StorageNode.DEFAULT_BUCKET, part, Until.ANSWERED));
             }
             long loadedNanos = System.nanoTime();
             node.settle();
@@ -142,36 +160,60 @@ public final class BenchLoadCommand extends OwnNodesCommand {
                         start(root.resolve("other"), 1, shape, theirLauncher),
                         valueSize,
                         options().timeout())) {
-            for (StorageNode node : List.of(ours, theirs)) {
-                warmUp(node, Mix.onlyPuts());
-            }
-            List<Measurement> ourTenths = new ArrayList<>();
-            List<Measurement> theirTenths = new ArrayList<>();
-            // Each round writes one tenth of the keys, and putPart reports the progress.
-            new Turns(0, PARTS, line -> {})
-                    .take(
-                            List.of(new Side(ours, ourTenths), new Side(theirs, theirTenths)),
-                            (side, round) -> putPart(side.node, round - 1, Until.SETTLED),
-                            (side, tenth) -> side.tenths.add(tenth));
-            text.append("This build:\n\n");
-            describe("ours", ours, ourTenths);
-            text.append("\nThe other build:\n\n");
-            describe("theirs", theirs, theirTenths);
-            Ratio ratio = Ratio.byTurns(ourTenths, theirTenths, Measurement::throughput);
-            json.addProperty("ratio", ratio.mean());
+            Ratio ratio = takeTurns(
+                    new Side("This build", ours), new Side("The other build", theirs), StorageNode.DEFAULT_BUCKET);
             text.append("\nPuts a second of this build, to the other one: " + ratio.text() + "\n");
         }
     }
 
+    private void compareWithOrdinaryBucket(long count) throws IOException, InterruptedException {
+        require(other == null, "--groups cannot be combined with --versus");
+        requireGroups("--groups", 1, count);
+        require(keys <= count * KeyGroups.MOST, "a group takes at most " + KeyGroups.MOST + " keys: raise --groups");
+        json.addProperty("groups", count);
+        Path root = directory("load");
+        Duration timeout = options().timeout();
+        try (StorageNode grouped = new StorageNode(start(root.resolve("this"), 1), valueSize, timeout);
+                StorageNode ordinary = new StorageNode(start(root.resolve("other"), 1), valueSize, timeout)) {
+            grouped.createBucket(GROUPED_BUCKET, KeyGroups.of(count), true);
+            ordinary.createBucket(GROUPED_BUCKET, KeyGroups.of(count), false);
+            Ratio ratio = takeTurns(
+                    new Side(format("In %,d groups", Math.min(count, keys)), grouped),
+                    new Side("In an ordinary bucket", ordinary),
+                    GROUPED_BUCKET);
+            text.append("\nPuts a second in groups, to those in an ordinary bucket: " + ratio.text() + "\n");
+        }
+    }
+
+    /** Returns our rate as a ratio to theirs. */
+    private Ratio takeTurns(Side ours, Side theirs, String bucket) throws InterruptedException {
+        for (Side side : List.of(ours, theirs)) {
+            warmUp(side.node, bucket, Mix.onlyPuts());
+        }
+        // Each round writes one tenth of the keys, and putPart reports the progress.
+        new Turns(0, PARTS, line -> {})
+                .take(
+                        List.of(ours, theirs),
+                        (side, round) -> putPart(side.node, bucket, round - 1, Until.SETTLED),
+                        (side, tenth) -> side.tenths.add(tenth));
+        text.append(ours.title + ":\n\n");
+        describe("ours", ours.node, ours.tenths);
+        text.append("\n" + theirs.title + ":\n\n");
+        describe("theirs", theirs.node, theirs.tenths);
+        Ratio ratio = Ratio.byTurns(ours.tenths, theirs.tenths, Measurement::throughput);
+        json.addProperty("ratio", ratio.mean());
+        return ratio;
+    }
+
     /** With few keys, so that the node compiles its code without filling its disk or the page cache. */
-    private void warmUp(StorageNode node, Mix mix) throws InterruptedException {
-        Target target = node.bucket(StorageNode.DEFAULT_BUCKET);
+    private void warmUp(StorageNode node, String bucket, Mix mix) throws InterruptedException {
+        Target target = node.bucket(bucket);
         Loads.awaitAnswer(target);
         node.cluster().measure(Loads.uniform(target, 64, mix, Math.min(keys, SMALL_KEYS)), duration);
     }
 
-    private Measurement putPart(StorageNode node, int part, Until until) throws InterruptedException {
-        Measurement tenth = node.put(StorageNode.DEFAULT_BUCKET, keys * part / PARTS, keys * (part + 1) / PARTS, until);
+    private Measurement putPart(StorageNode node, String bucket, int part, Until until) throws InterruptedException {
+        Measurement tenth = node.put(bucket, keys * part / PARTS, keys * (part + 1) / PARTS, until);
         say(format("tenth %d: %,.0f puts/s, p99 %.1f ms", part + 1, tenth.throughput(), tenth.p99Micros() / 1e3));
         return tenth;
     }
@@ -229,7 +271,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     }
 
     private void getCold(StorageNode node) throws InterruptedException {
-        warmUp(node, Mix.onlyGets());
+        warmUp(node, StorageNode.DEFAULT_BUCKET, Mix.onlyGets());
         ServerProcesses process = node.cluster().processes();
         for (int inFlight : COLD_IN_FLIGHT) {
             PageCache.requireDrop(node.tables());

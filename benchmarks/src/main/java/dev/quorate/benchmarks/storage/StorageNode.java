@@ -4,6 +4,7 @@ import dev.quorate.benchmarks.cluster.DiskUse;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.BenchKey;
 import dev.quorate.benchmarks.load.ClosedLoop;
+import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.PatientTarget;
@@ -53,6 +54,12 @@ final class StorageNode implements AutoCloseable {
     /** A get of an absent key counts as the failure MISSING. */
     Target bucket(String name) {
         return buckets.computeIfAbsent(name, absent -> client(name, true));
+    }
+
+    /** Creates a bucket of the type latest, whose numbered keys are dealt out to these groups. */
+    void createBucket(String name, KeyGroups groups, boolean withSeparator) throws InterruptedException {
+        cluster.createLatest(name, withSeparator);
+        buckets.put(name, groups.in(client(name, true)));
     }
 
     private Target client(String bucket, boolean missingIsFailure) {

@@ -3,6 +3,7 @@ package dev.quorate.benchmarks.micro;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.version.RecordCodecBenchmark;
+import dev.quorate.server.storage.memtable.GroupPageBenchmark;
 import dev.quorate.server.storage.memtable.MemoryTableBenchmark;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -31,9 +32,11 @@ class BenchmarksTest {
                         .measurementIterations(1)
                         .measurementTime(TimeValue.milliseconds(1))
                         // One value of each: all their combinations would take longer than they are worth here.
+                        .param("groupKeys", "100")
                         .param("inFlight", "64")
                         .param("intervals", "96")
                         .param("nodes", "100")
+                        .param("rising", "true")
                         .param("siblings", "3")
                         .param("valueBytes", "1024")
                         .shouldFailOnError(true)
@@ -51,6 +54,7 @@ class BenchmarksTest {
     private static Stream<String> names() {
         return Stream.of(
                         CommitLogBenchmark.class,
+                        GroupPageBenchmark.class,
                         MemoryTableBenchmark.class,
                         RecordCodecBenchmark.class,
                         RingLookUpBenchmark.class,
