@@ -153,7 +153,7 @@ class ArchitectureTest {
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
                                 "CommitLog DiskLogFiles GroupWriter Segments DirectoryLock",
-                                "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
+                                "Checkpoints SortedBin DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool",
                                 "Conversion ConversionReport MainEnvironment OldTree TableSizes",
