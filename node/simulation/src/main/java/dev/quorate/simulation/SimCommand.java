@@ -1,6 +1,7 @@
 package dev.quorate.simulation;
 
 import dev.quorate.simulation.plan.FeedPlans;
+import dev.quorate.simulation.plan.GroupPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LimpingPlans;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Command;
             SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class,
             SimCommand.OfLimping.class,
-            SimCommand.OfMixed.class
+            SimCommand.OfMixed.class,
+            SimCommand.OfGroups.class
         },
         sortOptions = false,
         description = {
@@ -226,6 +228,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return MixedPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim groups}. */
+    @Command(
+            name = "groups",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run the plans of the other simulations with a separator in buckets of all types.")
+    static final class OfGroups extends SweepCommand {
+        OfGroups() {
+            super("sim groups", List.of("order_", "query_", "sim_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return GroupPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return GroupPlans.plan(seed, mostLoops);
         }
     }
 

@@ -37,7 +37,7 @@ public final class Simulation {
         this.world = new SimWorld(plan.seed());
         this.fleet = new Fleet(world, plan.clusters(), plan.links(), plan::buckets, subject);
         Checks checks = new Checks(fleet);
-        this.stage = new Stage(fleet, checks, new Settling(checks), new ApiCalls(fleet));
+        this.stage = new Stage(fleet, checks, new Settling(checks), new ApiCalls(fleet), plan.grouping());
     }
 
     /** Runs the plan of a seed with production's rules. */

@@ -41,6 +41,7 @@ final class ClusterWitness implements ClusterObserver {
     private final LevelWitness levels;
     private final ClockWitness clocks;
     private final LinkWitness links;
+    private final OrderWitness order;
 
     // By machine, for the running processes that have several loops.
     private final Map<Integer, LoopWitness> loops = new TreeMap<>();
@@ -71,6 +72,7 @@ final class ClusterWitness implements ClusterObserver {
         this.membership = new MembershipWitness(situations, cluster.ring(), findings);
         this.levels = new LevelWitness(cluster, findings);
         this.links = new LinkWitness(cluster, findings);
+        this.order = new OrderWitness(cluster, findings);
     }
 
     Findings findings() {
@@ -89,6 +91,7 @@ final class ClusterWitness implements ClusterObserver {
     public void starting(SimMachine machine) {
         loops.remove(machine.number());
         records.restarting(machine.number(), machine.disk());
+        order.starting(machine.number(), machine.disk());
     }
 
     @Override
@@ -117,6 +120,7 @@ final class ClusterWitness implements ClusterObserver {
         lifecycle.committing(cluster, process, batch);
         records.committing(process, batch);
         levels.committing(process.machine(), batch);
+        order.committing(process, batch);
         clocks.committing(process);
     }
 
@@ -154,6 +158,7 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void erased(SimProcess process, List<Bytes> hashes) {
         links.erased(process, hashes);
+        order.lost(hashes);
         hashes.forEach(hash -> {
             metrics.met("records_erased");
             records().erased(process, hash);
@@ -219,6 +224,7 @@ final class ClusterWitness implements ClusterObserver {
     /** Call it at the end of the run. */
     void finish() {
         clocks.finish();
+        order.finish();
         loops.values().forEach(LoopWitness::atRest);
     }
 }

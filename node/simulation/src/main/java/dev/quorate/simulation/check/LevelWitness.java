@@ -89,6 +89,9 @@ final class LevelWitness {
             if (change.table() == Table.CHANGES && !ring.latest().allows(Feature.CHANGES)) {
                 violated("n" + machine + " logged a change below the level of change feeds");
             }
+            if (change.table() == Table.ORDER && !ring.latest().allows(Feature.GROUPS)) {
+                violated("n" + machine + " listed a sort key below the level of separators");
+            }
             if (ring.latest().level() == Feature.FIRST_LEVEL && !FIRST_TABLES.contains(change.table())) {
                 violated("n" + machine + " wrote to table " + change.table() + " at the first level");
             }

@@ -1,11 +1,13 @@
 package dev.quorate.simulation.plan;
 
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.ClientOp;
 import dev.quorate.simulation.workload.KeyValueWorkload;
 import dev.quorate.simulation.workload.Workload;
 import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.LinkSpec;
 import dev.quorate.simulation.world.RingChange;
 import java.util.ArrayList;
@@ -18,8 +20,14 @@ import java.util.stream.Stream;
  * Everything that happens in a run, as data, so that a failing run can be reduced by removing parts.
  *
  * @param clusters in the order of their numbers; they have the same keys and the same time for faults
+ * @param wantedGrouping takes effect only if all clusters begin at a level that allows separators: see {@link #grouping}
  */
-public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads) {
+public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads, Grouping wantedGrouping) {
+    /** The seed decides whether the buckets of the workloads have a separator. */
+    public Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads) {
+        this(clusters, links, workloads, Grouping.of(clusters.get(0).setup().seed()));
+    }
+
     public Plan {
         clusters = List.copyOf(clusters);
         workloads = List.copyOf(workloads);
@@ -42,25 +50,37 @@ public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>>
     Plan withCluster(ClusterSpec cluster) {
         List<ClusterSpec> all = new ArrayList<>(clusters);
         all.set(cluster.number() - 1, cluster);
-        return new Plan(all, links, workloads);
+        return new Plan(all, links, workloads, wantedGrouping);
     }
 
     public Plan withWorkload(int index, Workload<?> workload) {
         List<Workload<?>> all = new ArrayList<>(workloads);
         all.set(index, workload);
-        return new Plan(clusters, links, all);
+        return new Plan(clusters, links, all, wantedGrouping);
     }
 
     public Plan plus(Workload<?> workload) {
         List<Workload<?>> all = new ArrayList<>(workloads);
         all.add(workload);
-        return new Plan(clusters, links, all);
+        return new Plan(clusters, links, all, wantedGrouping);
+    }
+
+    public Plan withGrouping(Grouping other) {
+        return new Plan(clusters, links, workloads, other);
+    }
+
+    /** The grouping of all buckets that the workloads need. */
+    public Grouping grouping() {
+        return clusters.stream().allMatch(cluster -> cluster.deployment().level() >= Feature.GROUPS.level())
+                ? wantedGrouping
+                : Grouping.NONE;
     }
 
     /** The buckets that the workloads need in that cluster. Their ids follow that of the default bucket. */
     public List<Bucket> buckets(ClusterSpec cluster) {
         List<Bucket> buckets = new ArrayList<>();
         workloads.forEach(workload -> buckets.addAll(workload.buckets(cluster, buckets.size() + 2)));
+        buckets.replaceAll(grouping()::applyTo);
         return buckets;
     }
 
@@ -94,6 +114,9 @@ public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>>
         }
         if (clusters.size() > 1) {
             text.append(links).append('\n');
+        }
+        if (grouping().isOn()) {
+            text.append(grouping()).append('\n');
         }
         for (Workload<?> workload : workloads) {
             text.append(workload.getClass().getSimpleName()).append('\n');

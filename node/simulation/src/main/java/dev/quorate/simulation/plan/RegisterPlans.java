@@ -87,7 +87,7 @@ public final class RegisterPlans {
                         .toList())));
     }
 
-    private static boolean losesDisks(ClusterSpec cluster) {
+    static boolean losesDisks(ClusterSpec cluster) {
         return cluster.faults().stream().anyMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
     }
 

@@ -36,7 +36,10 @@ public record BucketWorkload(List<Moment> steps) implements Workload<Moment> {
         if (known == null) {
             int n = 1 + random.nextInt(process.ring().table().width());
             topology.createBucket(
-                    new MajorityBucket(TEMPORARY).with(1, n, Mode.SLOPPY), false, PATIENCE, outcome -> fill(stage));
+                    stage.grouping().applyTo(new MajorityBucket(TEMPORARY).with(1, n, Mode.SLOPPY)),
+                    false,
+                    PATIENCE,
+                    outcome -> fill(stage));
         } else {
             fill(stage);
             topology.dropBucket(
@@ -46,7 +49,7 @@ public record BucketWorkload(List<Moment> steps) implements Workload<Moment> {
 
     private static void fill(Stage stage) {
         for (int key = 0; key < KEYS; key++) {
-            ClientWrite write = ApiCalls.request(TEMPORARY, "t" + key, "t", Bytes.EMPTY, false, null);
+            ClientWrite write = ApiCalls.request(TEMPORARY, stage.key("t" + key), "t", Bytes.EMPTY, false, null);
             stage.calls().later(0, () -> stage.calls().write(stage.fleet().first(), write, answer -> {}));
         }
     }

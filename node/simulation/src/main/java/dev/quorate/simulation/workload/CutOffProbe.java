@@ -46,7 +46,7 @@ final class CutOffProbe {
             boolean lasts = limp.isSteady() && fault.durationNanos() > WRITES * INTERVAL_NANOS + TIMEOUT.toNanos();
             if (fault.kind() == Fault.Kind.CUT_FROM_PEERS && lasts && limp.affectsAllPeers() && limp.isAlone(faults)) {
                 IntStream.range(0, MOST_KEYS)
-                        .mapToObj(number -> "stub" + number)
+                        .mapToObj(number -> stage.key("stub" + number))
                         .filter(name -> cluster.owners(new Key(bucket.id(), Bytes.utf8(name)))
                                 .contains(new NodeId(fault.machine())))
                         .findFirst()

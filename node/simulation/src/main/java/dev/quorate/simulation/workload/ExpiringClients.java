@@ -3,6 +3,7 @@ package dev.quorate.simulation.workload;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
@@ -73,7 +74,7 @@ final class ExpiringClients implements Workload.Clients {
     private final List<ExpiringKey> keys = new ArrayList<>();
     private int writes;
 
-    ExpiringClients(ApiCalls calls, List<SimCluster> clusters, Findings findings) {
+    ExpiringClients(ApiCalls calls, List<SimCluster> clusters, Grouping grouping, Findings findings) {
         this.world = calls.world();
         this.random = world.random("expiring clients", 0);
         this.calls = calls;
@@ -81,7 +82,8 @@ final class ExpiringClients implements Workload.Clients {
         this.findings = findings;
         for (long left = random.betweenByMagnitude(6, 30); left > 0; left--) {
             String bucket = left % 3 == 0 ? SESSIONS : SHARED;
-            keys.add(new ExpiringKey(bucket, "e" + left + "-" + world.seed(), new ArrayList<>(), new TreeMap<>()));
+            keys.add(new ExpiringKey(
+                    bucket, grouping.key("e" + left + "-" + world.seed()), new ArrayList<>(), new TreeMap<>()));
         }
     }
 

@@ -24,7 +24,7 @@ public record ExpiryWorkload(List<Moment> steps) implements Workload<Moment> {
     @Override
     public Clients start(Stage stage) {
         ExpiringClients clients =
-                new ExpiringClients(stage.calls(), stage.fleet().clusters(), stage.findings());
+                new ExpiringClients(stage.calls(), stage.fleet().clusters(), stage.grouping(), stage.findings());
         stage.schedule(steps, clients::act);
         return clients;
     }

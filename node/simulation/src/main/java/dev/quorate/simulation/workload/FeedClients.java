@@ -94,7 +94,7 @@ final class FeedClients implements Workload.Clients {
             return;
         }
         SimCluster where = random.pick(stage.fleet().clusters());
-        String key = "k" + random.nextInt(KEYS);
+        String key = stage.key("k" + random.nextInt(KEYS));
         Duration life =
                 random.chance(0.3) ? Duration.ofSeconds(random.between(1, FeedWorkload.LONGEST_LIFE_SECONDS)) : null;
         if (life != null && bucket.type() != BucketType.COUNTER && random.chance(0.2)) {

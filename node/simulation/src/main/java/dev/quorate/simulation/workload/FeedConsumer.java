@@ -105,14 +105,15 @@ final class FeedConsumer {
 
     /** Makes a write that nothing undoes: an increment of the sum, or a key of its own. */
     void writeLasting(String name) {
-        ClientWrite put = ApiCalls.request(bucket.name(), sums() ? SUM : name, name, Bytes.EMPTY, false, null);
+        String key = stage.key(sums() ? SUM : name);
+        ClientWrite put = ApiCalls.request(bucket.name(), key, name, Bytes.EMPTY, false, null);
         ClientWrite write = sums()
                 ? put.with(new Mutation.Increment(1))
                 : bucket.type() == BucketType.SET
                         ? put.with(new Mutation.SetUpdate(List.of(Bytes.utf8(name)), List.of()))
                         : put;
         List<String> underThisCursor = acknowledged;
-        stage.calls().write(cluster, write, answer -> underThisCursor.add(name));
+        stage.calls().write(cluster, write, answer -> underThisCursor.add(key));
     }
 
     private boolean sums() {
@@ -162,7 +163,7 @@ final class FeedConsumer {
         }
         stage.calls().met(page.complete() ? "feed_pages_complete" : "feed_pages_incomplete");
         boolean hasAll = sums()
-                ? Long.parseLong(kept.getOrDefault(SUM, List.of("0")).get(0)) >= promised
+                ? Long.parseLong(kept.getOrDefault(stage.key(SUM), List.of("0")).get(0)) >= promised
                 : kept.keySet().containsAll(acknowledged.subList(0, promised));
         if (!hasAll) {
             stage.findings()

@@ -51,7 +51,7 @@ public record MergingWorkload(List<BucketType> types, List<Moment> steps) implem
         for (Bucket bucket : stage.fleet().first().settings().buckets()) {
             int count = !bucket.name().startsWith(PREFIX) ? 0 : bucket.longestLifeSeconds() == 0 ? KEYS : 1;
             for (int number = 0; number < count; number++) {
-                keys.add(new MergingClients(stage, random, channel, bucket, "m" + number));
+                keys.add(new MergingClients(stage, random, channel, bucket, stage.key("m" + number)));
             }
         }
         stage.schedule(steps, () -> random.pick(keys).act(random.pick(clusters)));

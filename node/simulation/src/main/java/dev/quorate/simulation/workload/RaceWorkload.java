@@ -19,7 +19,7 @@ public record RaceWorkload(List<Moment> steps) implements Workload<Moment> {
 
     @Override
     public Clients start(Stage stage) {
-        RacingClients clients = new RacingClients(stage.calls(), stage.findings());
+        RacingClients clients = new RacingClients(stage.calls(), stage.grouping(), stage.findings());
         stage.schedule(steps, () -> clients.race(stage.fleet().first()));
         return clients;
     }

@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.ArrayList;
@@ -16,20 +17,22 @@ final class RacingClients implements Workload.Clients {
 
     private final SimRandom random;
     private final ApiCalls calls;
+    private final Grouping grouping;
     private final Findings findings;
     private final List<String> keys = new ArrayList<>();
     private int writes;
 
-    RacingClients(ApiCalls calls, Findings findings) {
+    RacingClients(ApiCalls calls, Grouping grouping, Findings findings) {
         this.random = calls.world().random("races", 0);
         this.calls = calls;
+        this.grouping = grouping;
         this.findings = findings;
     }
 
     /** For a new key with {@code if_absent}, or for the next value of a known one with {@code if_current}. */
     void race(SimCluster cluster) {
         if (keys.isEmpty() || random.chance(0.6)) {
-            keys.add("race" + keys.size());
+            keys.add(grouping.key("race" + keys.size()));
             race(cluster, keys.get(keys.size() - 1), Bytes.EMPTY);
         } else {
             String key = random.pick(keys);

@@ -47,14 +47,14 @@ public record RegionalWorkload(List<Moment> steps) implements Workload<Moment> {
             stage.calls()
                     .write(
                             home,
-                            ApiCalls.request(REGIONAL, KEY, VALUE, Bytes.EMPTY, false, null),
+                            ApiCalls.request(REGIONAL, stage.key(KEY), VALUE, Bytes.EMPTY, false, null),
                             answer -> acknowledged = true);
         }
 
         @Override
         public void readAtRest() {
             for (SimCluster cluster : stage.fleet().clusters()) {
-                stage.calls().getAtRest(cluster, REGIONAL, KEY, answer -> {
+                stage.calls().getAtRest(cluster, REGIONAL, stage.key(KEY), answer -> {
                     boolean shown = !answer.siblings().isEmpty();
                     if (cluster != home && shown) {
                         stage.findings().violated(Violation.GARBLED, KEY, cluster + " shows a value of " + home);

@@ -326,7 +326,7 @@ final class RegisterClients {
         stage.checks().findings(cluster).violated(invariant, nameOf(key), text);
     }
 
-    private static String nameOf(int key) {
-        return "register" + key;
+    private String nameOf(int key) {
+        return stage.key("register" + key);
     }
 }

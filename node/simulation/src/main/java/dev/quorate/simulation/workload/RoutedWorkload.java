@@ -93,15 +93,15 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
             }
             if (bucket.type() != BucketType.LINEARIZABLE) {
                 for (int number = 0; number < keys; number++) {
-                    merging.add(new MergingSession(client, stage.findings(), bucket, name + number));
+                    merging.add(new MergingSession(client, stage.findings(), bucket, stage.key(name + number)));
                 }
                 return;
             }
             for (int number = 0; number < 2 * keys; number++) {
-                registers.add(new RegisterSession(client, bucket, name + number));
+                registers.add(new RegisterSession(client, bucket, stage.key(name + number)));
             }
             for (int number = 0; number < LEASES; number++) {
-                addLease(bucket, "lease" + number);
+                addLease(bucket, stage.key("lease" + number));
             }
         }
 

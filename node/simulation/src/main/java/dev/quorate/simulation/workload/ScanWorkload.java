@@ -19,7 +19,8 @@ public record ScanWorkload(List<Moment> steps) implements Workload<Moment> {
 
     @Override
     public Clients start(Stage stage) {
-        ScanningClient client = new ScanningClient(stage.calls(), stage.fleet().first(), stage.findings());
+        ScanningClient client =
+                new ScanningClient(stage.calls(), stage.fleet().first(), stage.grouping(), stage.findings());
         client.fill();
         stage.schedule(steps, client::step);
         return client;

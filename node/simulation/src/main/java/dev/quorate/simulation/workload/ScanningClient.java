@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.OptionalInt;
@@ -20,26 +21,29 @@ final class ScanningClient implements Workload.Clients {
     private final SimRandom random;
     private final ApiCalls calls;
     private final SimCluster cluster;
+    private final Grouping grouping;
     private final Findings findings;
     private final Set<String> lasting = new TreeSet<>();
     private Set<String> expected = new TreeSet<>();
     private final Set<String> given = new TreeSet<>();
     private boolean allBuckets;
+    private String prefix = "";
     private Bytes token = Bytes.EMPTY;
     private int pages;
     private int slotsAtStart;
 
-    ScanningClient(ApiCalls calls, SimCluster cluster, Findings findings) {
+    ScanningClient(ApiCalls calls, SimCluster cluster, Grouping grouping, Findings findings) {
         this.random = calls.world().random("scans", 0);
         this.calls = calls;
         this.cluster = cluster;
+        this.grouping = grouping;
         this.findings = findings;
     }
 
     /** Writes keys that stay. */
     void fill() {
         for (int number = 0; number < KEYS; number++) {
-            String key = "lasting" + number;
+            String key = grouping.key("lasting" + number);
             calls.write(cluster, ApiCalls.request(SCANNED, key, key, Bytes.EMPTY, false, null), answer -> {
                 if (answer.report().strict()) {
                     lasting.add(key);
@@ -55,12 +59,15 @@ final class ScanningClient implements Workload.Clients {
             expected = new TreeSet<>(lasting);
             given.clear();
             allBuckets = random.chance(0.5);
+            // Such a prefix narrows a scan of one bucket to the hashes of a group.
+            prefix = grouping.isOn() && random.chance(0.5) ? grouping.prefixOf("lasting" + random.nextInt(KEYS)) : "";
+            expected.removeIf(key -> !key.startsWith(prefix));
             slotsAtStart = slots();
         }
         int page = pages;
         ClientScan scan = new ClientScan(
                 allBuckets ? null : SCANNED,
-                Bytes.EMPTY,
+                Bytes.utf8(prefix),
                 ClientScan.Detail.ALL_VALUES,
                 KeyHash.LOWEST,
                 KeyHash.HIGHEST,

@@ -4,13 +4,19 @@ import dev.quorate.simulation.check.Checks;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.Settling;
 import dev.quorate.simulation.world.Fleet;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.List;
 
 /** The parts of a run that its workloads share. */
-public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls) {
+public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls, Grouping grouping) {
     SimWorld world() {
         return fleet.world();
+    }
+
+    /** The key with that name in any bucket of a workload. It begins with a partition key if those buckets have a separator. */
+    String key(String name) {
+        return grouping.key(name);
     }
 
     public Findings findings() {

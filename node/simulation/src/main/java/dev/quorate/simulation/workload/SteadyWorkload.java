@@ -36,7 +36,7 @@ public record SteadyWorkload(List<Moment> steps) implements Workload<Moment> {
         stage.schedule(
                 steps,
                 () -> calls.later(SETTLED_NANOS, () -> {
-                    String key = "s" + random.nextInt(KEYS);
+                    String key = stage.key("s" + random.nextInt(KEYS));
                     Long micros = stage.world().now() / 1_000;
                     unanswered.add(micros);
                     calls.write(

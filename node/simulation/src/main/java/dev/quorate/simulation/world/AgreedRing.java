@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -28,15 +29,20 @@ public final class AgreedRing {
 
     private final KeyHasher hasher;
     private final int replicas;
+    private final List<Bucket> configured;
     private final SortedMap<RingVersion, RingState> known = new TreeMap<>();
     private final Removals removals;
     private final List<Consumer<RingState>> listeners = new ArrayList<>();
     private RingState latest;
+    private SortedMap<Integer, Bytes> separators;
     private int changes;
 
-    public AgreedRing(RingState genesis, KeyHasher hasher, int replicas, Removals removals) {
+    /** @param configured the buckets until a ring has taken them over */
+    public AgreedRing(RingState genesis, KeyHasher hasher, List<Bucket> configured, int replicas, Removals removals) {
         this.latest = genesis;
         this.hasher = hasher;
+        this.configured = configured;
+        this.separators = genesis.buckets().or(configured).separators();
         this.replicas = replicas;
         this.removals = removals;
         known.put(genesis.version(), genesis);
@@ -50,6 +56,7 @@ public final class AgreedRing {
         }
         RingState before = latest;
         latest = ring;
+        separators = ring.buckets().or(configured).separators();
         changes++;
         for (NodeEntry entry : ring.nodes().values()) {
             NodeEntry former = before.node(entry.id());
@@ -102,7 +109,17 @@ public final class AgreedRing {
     }
 
     public KeyHash hash(Key key) {
-        return hasher.hash(key);
+        return hasher.hash(key, separatorOf(key));
+    }
+
+    /** Whether any bucket has a separator, or had one when it was dropped. */
+    public boolean hasSeparators() {
+        return !separators.isEmpty();
+    }
+
+    /** Empty if the key's bucket has none. */
+    public Bytes separatorOf(Key key) {
+        return separators.getOrDefault(key.bucketId(), Bytes.EMPTY);
     }
 
     int slot(Key key) {
@@ -110,8 +127,7 @@ public final class AgreedRing {
     }
 
     public int slot(RingState ring, Key key) {
-        KeyHash hash = hasher.hash(key);
-        return hash.slot(ring.table().log2Slots());
+        return hash(key).slot(ring.table().log2Slots());
     }
 
     /** The row of a key, in preference order. */

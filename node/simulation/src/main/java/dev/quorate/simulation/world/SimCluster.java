@@ -47,6 +47,7 @@ public final class SimCluster implements FaultyPaths.Host {
         this.ring = new AgreedRing(
                 settings.genesis(),
                 new KeyHasher(settings.hashSeed()),
+                settings.buckets(),
                 settings.spec().firstReplicas().defaultBucket(),
                 this::removed);
         this.network = new FaultyPaths(world, this, setup, situations);

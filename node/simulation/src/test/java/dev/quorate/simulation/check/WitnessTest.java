@@ -47,7 +47,8 @@ class WitnessTest {
 
     private final SimWorld world = new SimWorld(1);
     private final History history = new History(Evidence.WHITE_BOX, 3);
-    private final AgreedRing ring = new AgreedRing(RING, new KeyHasher(Bytes.owning(new byte[16])), 2, removed -> {});
+    private final AgreedRing ring =
+            new AgreedRing(RING, new KeyHasher(Bytes.owning(new byte[16])), List.of(), 2, removed -> {});
     private final Findings findings = new Findings(world);
     private final DotWitness dots = new DotWitness(
             world,

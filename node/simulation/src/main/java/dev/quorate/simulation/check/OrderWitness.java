@@ -1,0 +1,114 @@
+package dev.quorate.simulation.check;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.ring.KeyHasher;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.RecordCodec;
+import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimDisk;
+import dev.quorate.simulation.world.SimProcess;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks the records of buckets that have a separator. It divides and hashes their keys by itself, so that it does not share a mistake of the nodes.
+ *
+ * <ul>
+ *   <li>I50: a record lies under the first 4 bytes of its group's hash and the last 12 of its key's
+ *   <li>I51: after each crash and at the end, every record has its entry in the table {@code order}, and only damage leaves an entry without a record
+ * </ul>
+ */
+final class OrderWitness {
+    private static final int GROUP_BYTES = 4;
+
+    private final RecordCodec codec = new RecordCodec();
+    private final SimCluster cluster;
+    private final KeyHasher hasher;
+    private final Findings findings;
+    // By hash, the entry of each grouped record that any machine has stored.
+    private final Map<Bytes, Bytes> entries = new TreeMap<>();
+    // The entries whose record any machine has lost to damage. Disks are copied between machines.
+    private final Set<Bytes> bereaved = new TreeSet<>();
+
+    OrderWitness(SimCluster cluster, Findings findings) {
+        this.cluster = cluster;
+        this.hasher = new KeyHasher(cluster.settings().hashSeed());
+        this.findings = findings;
+    }
+
+    void committing(SimProcess process, WriteBatch batch) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
+            if (change.table() != Table.DATA) {
+                continue;
+            }
+            Bytes record = change.value();
+            if (record == null && process.storage().wasReadDamaged(change.key())) {
+                lost(List.of(change.key()));
+            } else if (record != null && cluster.ring().hasSeparators() && !entries.containsKey(change.key())) {
+                stored(process, change.key(), codec.decode(record).key());
+            }
+        }
+    }
+
+    private void stored(SimProcess process, Bytes at, Key key) {
+        Bytes separator = cluster.ring().separatorOf(key);
+        if (separator.isEmpty()) {
+            return;
+        }
+        String name = key.bytes().utf8();
+        int end = name.indexOf(separator.utf8()) + 1;
+        Bytes group = hasher.hash(new Key(key.bucketId(), Bytes.utf8(name.substring(0, end))))
+                .toBytes();
+        byte[] expected = hasher.hash(key).toBytes().toByteArray();
+        System.arraycopy(group.unsafeArray(), 0, expected, 0, GROUP_BYTES);
+        if (!Arrays.equals(expected, at.unsafeArray())) {
+            findings.violated(
+                    "I50",
+                    name,
+                    process.name() + " stores it under " + at.hex() + ", not "
+                            + KeyHash.fromBytes(Bytes.owning(expected)));
+        }
+        entries.put(at, group.concat(Bytes.utf8(name.substring(end))));
+    }
+
+    /** Damage has removed the records with these hashes, which leaves their entries behind. */
+    void lost(List<Bytes> hashes) {
+        hashes.stream().filter(entries::containsKey).map(entries::get).forEach(bereaved::add);
+    }
+
+    /** Checks what a crash has left on a disk. */
+    void starting(int machine, SimDisk disk) {
+        compare(
+                "n" + machine + " starts",
+                disk.table(Table.DATA).keySet(),
+                disk.table(Table.ORDER).keySet());
+    }
+
+    void finish() {
+        for (SimProcess process : cluster.serving()) {
+            compare(
+                    process.name() + " ends",
+                    process.storage().content(Table.DATA).keySet(),
+                    process.storage().content(Table.ORDER).keySet());
+        }
+    }
+
+    private void compare(String moment, Set<Bytes> hashes, Set<Bytes> listed) {
+        Set<Bytes> surplus = new TreeSet<>(listed);
+        for (Bytes hash : hashes) {
+            Bytes entry = entries.get(hash);
+            if (entry != null && !surplus.remove(entry)) {
+                findings.violated("I51", hash.hex(), moment + " with a record that has no entry");
+            }
+        }
+        surplus.removeAll(bereaved);
+        surplus.forEach(entry -> findings.violated("I51", entry.hex(), moment + " with an entry that has no record"));
+    }
+}

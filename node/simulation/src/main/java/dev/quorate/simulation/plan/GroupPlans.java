@@ -1,0 +1,49 @@
+package dev.quorate.simulation.plan;
+
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.simulation.workload.GroupWorkload;
+import dev.quorate.simulation.workload.Moment;
+import dev.quorate.simulation.world.Grouping;
+import dev.quorate.simulation.world.SimLoops;
+import dev.quorate.simulation.world.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Makes the plans of {@code kvctl sim groups}: those of the other simulations in turn, always with a separator in buckets of all types. */
+public final class GroupPlans {
+    private static final int SOURCES = 9;
+
+    private GroupPlans() {}
+
+    /** With even seeds, processes have several event loops. */
+    public static Plan plan(long seed) {
+        return plan(seed, seed % 2 == 0 ? SimLoops.MAX : 1);
+    }
+
+    public static Plan plan(long seed, int mostLoops) {
+        SimRandom random = SimRandom.fork(seed, "group plans", 0);
+        Plan plan = switch (Math.floorMod(seed, SOURCES)) {
+            case 0, 1 -> RegisterPlans.addTo(TypePlans.plan(seed, mostLoops));
+            case 2 -> LifecyclePlans.plan(seed, mostLoops);
+            case 3 -> GrowthPlans.plan(seed, mostLoops);
+            case 4 -> RegisterPlans.plan(seed, mostLoops);
+            case 5 -> FeedPlans.plan(seed, mostLoops);
+            case 6 -> LimpingPlans.plan(seed, mostLoops);
+            case 7 -> PlanGenerator.withLoops(DamagePlans.plan(seed), mostLoops);
+            default -> MixedPlans.plan(seed, random.pick(mixturesAtTheLatestLevel()), mostLoops);
+        };
+        List<BucketType> types = new ArrayList<>(List.of(BucketType.values()));
+        if (RegisterPlans.losesDisks(plan.first())) {
+            types.remove(BucketType.LINEARIZABLE);
+        }
+        List<Moment> steps = Moment.scatter(
+                random, random.between(60, 150), plan.first().setup().chaosNanos());
+        return plan.withGrouping(Grouping.always(seed)).plus(new GroupWorkload(types, steps));
+    }
+
+    private static List<MixedPlans.Mixture> mixturesAtTheLatestLevel() {
+        List<MixedPlans.Mixture> mixtures = new ArrayList<>(List.of(MixedPlans.Mixture.values()));
+        mixtures.remove(MixedPlans.Mixture.UPGRADE);
+        return mixtures;
+    }
+}
