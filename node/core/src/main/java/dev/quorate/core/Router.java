@@ -22,6 +22,7 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Capacity;
@@ -162,7 +163,7 @@ public final class Router {
      */
     public void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.Keyed keyed) {
-            toShard(range.isAll() ? range.loop() : loopOf(keyed.key()), from, request, timeout, answer);
+            toShardOfKey(from, keyed, timeout, answer);
         } else if (request instanceof PeerRequest.ChangePage page) {
             changes.read(from, page, answer);
         } else if (request instanceof PeerRequest.Ping) {
@@ -189,6 +190,26 @@ public final class Router {
             members.take(step, timeout.dividedBy(2), answer);
         } else {
             gateway.onRequest(from, request, timeout, answer);
+        }
+    }
+
+    /** The bucket decides the hash of a key, and so its loop. A loop that was chosen without it could update a record of another one (groups.md Q9). */
+    private void toShardOfKey(NodeId from, PeerRequest.Keyed request, Duration timeout, Consumer<PeerReply> answer) {
+        Keyspace keyspace = own.replica().keyspace();
+        if (!range.isAll() && keyspace.knowsBucketOf(request.key())) {
+            toShard(loopOf(request.key()), from, request, timeout, answer);
+        } else if (range.isAll() || !own.state().servesPeer(node, from)) {
+            own.onPeerRequest(from, request, timeout, answer);
+        } else {
+            long deadlineNanos = node.clock().nanos() + own.bounded(timeout).toNanos();
+            own.replica().whole().fetchRing(from, () -> {
+                Duration left = node.timeUntil(deadlineNanos);
+                if (keyspace.knowsBucketOf(request.key()) && !left.isZero()) {
+                    toShardOfKey(from, request, left, answer);
+                } else {
+                    answer.accept(PeerReply.Refused.NOT_READY);
+                }
+            });
         }
     }
 

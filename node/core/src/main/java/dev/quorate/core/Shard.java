@@ -50,6 +50,7 @@ import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.UnlistedLeaves;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CursorToken;
@@ -145,6 +146,7 @@ public final class Shard {
     static void divide(ShardEntries entries) {
         HybridClockMark.divide(entries);
         LeafRebuild.divide(entries);
+        UnlistedLeaves.divide(entries);
         RecoveringSlots.divide(entries);
         LostKeys.divide(entries);
         Transfers.divide(entries);
@@ -167,6 +169,7 @@ public final class Shard {
         transfers.start();
         collector.start();
         feeds.start();
+        replica.orderRepair().start();
     }
 
     void drain() {

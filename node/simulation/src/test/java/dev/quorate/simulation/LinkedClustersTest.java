@@ -256,7 +256,7 @@ class LinkedClustersTest {
         assertThat(arrivedOf(20)).isEqualTo(20);
         assertThat(skipped(east, "regional"))
                 .extracting(SkippedBucket::reason)
-                .containsOnly("it has another dictionary in c2");
+                .containsOnly("it has another dictionary or separator in c2");
     }
 
     @ParameterizedTest

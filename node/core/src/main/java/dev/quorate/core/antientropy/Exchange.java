@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -243,7 +244,18 @@ final class Exchange {
 
     private void syncSlots() {
         differing.values().forEach(leaves -> leaves.values().forEach(progress::expect));
-        forEach(differing.keySet(), this::syncSlot, this::allSynced);
+        List<Integer> inTurn = new ArrayList<>(differing.keySet());
+        if (!order.isRecovering()) {
+            // One difference in a large group compares its whole leaf, and a busy group differs in every exchange.
+            // The repair of other keys does not wait for that.
+            inTurn.sort(Comparator.comparingInt(slot -> largestLeafIn(slot) / RECORDS_AT_A_TIME));
+        }
+        forEach(inTurn, this::syncSlot, this::allSynced);
+    }
+
+    /** The most records in one of the slot's differing leaves. */
+    private int largestLeafIn(int slot) {
+        return differing.getOrDefault(slot, new TreeMap<>()).values().stream().reduce(0, Math::max);
     }
 
     private void syncSlot(int slot, Runnable done) {

@@ -74,6 +74,11 @@ final class PageSync {
     }
 
     private void merge(KeyedObject theirs) {
+        if (!local.keyspace().knowsBucketOf(theirs.key())) {
+            // The peer has a later ring. Without the bucket, the record has no hash (groups.md Q9).
+            exchange.end(Completeness.INCOMPLETE, "this node does not know the bucket of a record yet");
+            return;
+        }
         KeyHash hash = local.keyspace().hash(theirs.key());
         slot.explained(hash);
         outstanding++;

@@ -13,7 +13,8 @@ import java.util.function.IntConsumer;
 /**
  * Slowly reads every record once in a while. Otherwise, damage to a record that is never read could be found only after
  * its last good copy is lost. A record with a wrong checksum is left out of its leaf, which then differs from the
- * peers' and is repaired like any other difference. Suspect leaves are read first. Confined to the event loop.
+ * peers' and is repaired like any other difference. Suspect leaves are read first. It also finds records that have lost
+ * their entries in the table {@code order}. Confined to the event loop.
  */
 final class Scrub {
     /** Leaves time for other work on the loop when the scrub is behind. */
@@ -88,7 +89,7 @@ final class Scrub {
             if (result.damaged() > 0) {
                 damagedLeaf.accept(leaf);
             }
-            scrubbed(result);
+            local.orderRepair().scrub(leaf, () -> scrubbed(result));
         });
     }
 

@@ -158,7 +158,7 @@ final class SlotSync {
      * too large by itself.
      */
     private void narrow(HashRange range) {
-        KeyHash middle = range.middle();
+        KeyHash middle = range.middle(!local.keyspace().groupedIds().isEmpty());
         if (middle == null) {
             lacks(range);
         } else {

@@ -372,14 +372,19 @@ public final class Coordinator {
 
     /** {@code answer} is called at most once, and not at all if the outcome is unknown. */
     public void onPeerRequest(NodeId from, PeerRequest.Keyed request, Duration timeout, Consumer<PeerReply> answer) {
-        KeyHash hash = local.keyspace().hash(request.key());
-        if (request.rowEpoch() != PeerRequest.Keyed.ANY_ROW && request.rowEpoch() < ownership.rowEpoch(hash)) {
+        KeyHash hash = hashIfKnown(request.key());
+        if (hash != null
+                && request.rowEpoch() != PeerRequest.Keyed.ANY_ROW
+                && request.rowEpoch() < ownership.rowEpoch(hash)) {
             staleRing.increment();
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.STALE_RING));
-        } else if (needsLaterRing(request, hash)) {
+        } else if (hash == null || needsLaterRing(request, hash)) {
             long deadlineNanos = node.clock().nanos() + timeout.toNanos();
             local.whole().fetchRing(from, () -> {
-                if (needsLaterRing(request, hash) || node.clock().nanos() > deadlineNanos) {
+                KeyHash known = hashIfKnown(request.key());
+                if (known == null
+                        || needsLaterRing(request, known)
+                        || node.clock().nanos() > deadlineNanos) {
                     answer.accept(PeerReply.Refused.NOT_READY);
                 } else {
                     onPeerRequest(from, request, node.timeUntil(deadlineNanos), answer);
@@ -390,14 +395,17 @@ public final class Coordinator {
         }
     }
 
+    /** Null if only a later ring has the key's bucket. */
+    private @Nullable KeyHash hashIfKnown(Key key) {
+        return local.keyspace().knowsBucketOf(key) ? local.keyspace().hash(key) : null;
+    }
+
     /**
-     * Whether only a later ring can tell if this node may hold the key: it has another row, or a new bucket. Or this node has the first ring, as after
+     * Whether only a later ring can tell if this node may hold the key: it has another row. Or this node has the first ring, as after
      * the loss of its disk, and so knows no floor.
      */
     private boolean needsLaterRing(PeerRequest.Keyed request, KeyHash hash) {
         return request.rowEpoch() > ownership.rowEpoch(hash)
-                || local.keyspace().bucketOf(request.key()) == null
-                        && !local.keyspace().isDropped(request.key())
                 || (request instanceof PeerRequest.Replicate sent && sent.asOf() > node.asOf()
                                 || request instanceof PeerRequest.Vote vote && vote.asOf() > node.asOf())
                         && node.ring().state().version().isFirst();

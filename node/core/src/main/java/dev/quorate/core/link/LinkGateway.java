@@ -1,5 +1,6 @@
 package dev.quorate.core.link;
 
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -49,8 +50,7 @@ public final class LinkGateway {
         } else if (!from.isOf(node.ring().state().link(from.number()))) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (request instanceof PeerRequest.Replicate replicate && replicate.cause() == PeerRequest.Cause.LINK) {
-            List<NodeId> owners =
-                    local.ownership().owners(replicate.key(), local.keyspace().hash(replicate.key()));
+            List<NodeId> owners = ownersOf(replicate.key());
             askOne(owners.contains(node.self()) ? List.of(node.self()) : owners, request, each, answer);
         } else if (links.isBehind(from.number())) {
             answer.accept(PeerReply.Refused.OVERLOADED);
@@ -61,6 +61,13 @@ public final class LinkGateway {
         } else {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
         }
+    }
+
+    /** None for a bucket that this node does not know, whose keys have no hash (groups.md Q9). */
+    private List<NodeId> ownersOf(Key key) {
+        return local.keyspace().knowsBucketOf(key)
+                ? local.ownership().owners(key, local.keyspace().hash(key))
+                : List.of();
     }
 
     /** Answers only about the listed leaves: this cluster looks for the others itself. */

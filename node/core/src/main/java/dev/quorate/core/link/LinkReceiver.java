@@ -53,15 +53,18 @@ public final class LinkReceiver {
 
     private void store(Key key, VersionedObject object, long asOf, Duration timeout, Consumer<PeerReply> answer) {
         Bucket bucket = local.keyspace().bucketOf(key);
-        KeyHash hash = local.keyspace().hash(key);
-        List<NodeId> owners = local.ownership().writeOwners(key, hash);
         if (Ballots.areIn(object) || local.keyspace().typeOf(key) == BucketType.LINEARIZABLE) {
             // No node sends this, and merging it would decide the key without a vote (consensus.md P12).
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
             return;
         }
-        if (bucket == null
-                || !owners.contains(node.self())
+        if (bucket == null) {
+            answer.accept(PeerReply.Refused.NOT_READY);
+            return;
+        }
+        KeyHash hash = local.keyspace().hash(key);
+        List<NodeId> owners = local.ownership().writeOwners(key, hash);
+        if (!owners.contains(node.self())
                 || owners.stream().filter(node::reachable).count() < bucket.w()) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;

@@ -1,5 +1,6 @@
 package dev.quorate.core.link;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.ClusterCatalog.BucketOutline;
 import dev.quorate.core.peer.ClusterGreeting;
@@ -48,7 +49,7 @@ public record SkippedBucket(String name, String reason, String cure) {
         }
         if (catalog == null || !canBeLocal) {
             String difference = theirs.bucketDigests().containsKey(own.id())
-                    ? " has another name, dictionary or longest life for bucket id "
+                    ? " has another name, separator, dictionary or longest life for bucket id "
                     : " has no bucket with id ";
             return new SkippedBucket(name, link + difference + own.id(), "");
         }
@@ -74,7 +75,9 @@ public record SkippedBucket(String name, String reason, String cure) {
         return unlike(
                 own,
                 "it has another "
-                        + (namesake.longestLifeSeconds() == own.longestLifeSeconds() ? "dictionary" : "longest life")
+                        + (namesake.longestLifeSeconds() == own.longestLifeSeconds()
+                                ? "dictionary or separator"
+                                : "longest life")
                         + " in " + link);
     }
 
@@ -87,6 +90,11 @@ public record SkippedBucket(String name, String reason, String cure) {
                 + ", drop it, and create it like the other; see 'A bucket is not carried' in docs/datacenters.md";
     }
 
+    /** The command stands between quotes itself, so a byte that a shell would interpret is given as a number. */
+    private static String separatorInAShell(Bytes separator) {
+        return separator.utf8().matches("[/:.,_]") ? separator.utf8() : "0x" + separator.hex();
+    }
+
     /** With the options that must be equal in both clusters. */
     private static String createCommand(Bucket bucket) {
         return "kvctl bucket create " + bucket.name()
@@ -94,6 +102,7 @@ public record SkippedBucket(String name, String reason, String cure) {
                         ? ""
                         : " --type " + bucket.type().text())
                 + (bucket.longestLifeSeconds() == 0 ? "" : " --longest-life " + bucket.longestLifeSeconds() + "s")
+                + (bucket.isGrouped() ? " --separator " + separatorInAShell(bucket.separator()) : "")
                 + (bucket.compresses() ? " --dictionary FILE" : "");
     }
 }

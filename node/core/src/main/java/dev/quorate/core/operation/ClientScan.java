@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bucket null for all
  * @param pageSize 0 for the largest
  * @param pageToken empty for the first page
+ * @param knowsGroups whether the client can resume a scan of a bucket that has a separator
  */
 public record ClientScan(
         @Nullable String bucket,
@@ -23,8 +24,28 @@ public record ClientScan(
         int pageSize,
         Bytes pageToken,
         Consistency consistency,
-        OptionalInt r) {
+        OptionalInt r,
+        boolean knowsGroups) {
     public static final int MAX_PAGE_SIZE = 1000;
+
+    /** Of a client that resumes by the page token alone, which works in every bucket. */
+    public ClientScan(
+            @Nullable String bucket,
+            Bytes prefix,
+            Detail detail,
+            KeyHash first,
+            KeyHash last,
+            int pageSize,
+            Bytes pageToken,
+            Consistency consistency,
+            OptionalInt r) {
+        this(bucket, prefix, detail, first, last, pageSize, pageToken, consistency, r, true);
+    }
+
+    public ClientScan between(KeyHash lowest, KeyHash highest) {
+        return new ClientScan(
+                bucket, prefix, detail, lowest, highest, pageSize, pageToken, consistency, r, knowsGroups);
+    }
 
     /** What is given of each key. */
     public enum Detail {

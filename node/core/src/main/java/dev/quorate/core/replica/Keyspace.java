@@ -16,15 +16,18 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.OrderTable;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The buckets of the present ring with the dictionaries of the configuration, and the hash that places their keys. Confined to the event loop. */
 public final class Keyspace {
     private final SortedMap<Integer, Bucket> byId = new TreeMap<>();
     private final SortedMap<String, Bucket> byName = new TreeMap<>();
-    // Also of dropped buckets.
+    // Of every bucket that a ring has named, empty for none. Operations under way still need it if a recovered ring
+    // lacks their bucket.
     private final SortedMap<Integer, Bytes> separators = new TreeMap<>();
     private final List<Bucket> configured;
     private final Bytes hashSeed;
@@ -33,6 +36,7 @@ public final class Keyspace {
     // An operation asks several times, and the next one is mostly for the same bucket.
     private @Nullable Bucket lastFound;
     private SortedMap<Integer, Long> digests = Collections.emptySortedMap();
+    private Set<Integer> groupedIds = Collections.emptySet();
 
     /** Create it before other listeners of the ring that look at buckets. */
     public Keyspace(List<Bucket> configured, Bytes hashSeed, CurrentRing ring) {
@@ -52,8 +56,12 @@ public final class Keyspace {
         lastFound = null;
         byId.clear();
         byName.clear();
-        separators.clear();
-        separators.putAll(catalog.separators());
+        catalog.buckets().forEach(bucket -> separators.put(bucket.id(), bucket.separator()));
+        separators.putAll(catalog.droppedSeparators());
+        groupedIds = Collections.unmodifiableSet(new TreeSet<>(catalog.buckets().stream()
+                .filter(Bucket::isGrouped)
+                .map(Bucket::id)
+                .toList()));
         catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
         configured.forEach(own -> byId.computeIfPresent(
                 own.id(), (id, bucket) -> bucket.compresses() ? bucket : bucket.withDictionary(own.dictionary())));
@@ -112,8 +120,31 @@ public final class Keyspace {
         return List.copyOf(byName.keySet());
     }
 
+    /** The ids of the buckets that have a separator. The set does not change, so another thread may read it. */
+    public Set<Integer> groupedIds() {
+        return groupedIds;
+    }
+
+    /**
+     * Whether the ring has the key's bucket, or has dropped it. Otherwise the bucket may have a separator that this node does not know yet, so its keys
+     * have no hash here (groups.md Q9). Ask before hashing a key that a peer has sent.
+     */
+    public boolean knowsBucketOf(Key key) {
+        return bucketOf(key) != null || isDropped(key);
+    }
+
+    /** A hash of all bytes of the key, whatever its bucket is. It says nothing about the place of a record. */
+    public KeyHash plainHash(Key key) {
+        return hasher.hash(key);
+    }
+
+    /** The place of the key's record. See {@link #knowsBucketOf}. */
     public KeyHash hash(Key key) {
-        return hasher.hash(key, separatorOf(key));
+        Bytes separator = separatorOf(key);
+        if (separator == null) {
+            throw new IllegalStateException("a key of the unknown bucket " + key.bucketId() + " has no hash");
+        }
+        return hasher.hash(key, separator);
     }
 
     /** The same for a key whose group is known, which saves hashing that again for each key of a query. */
@@ -128,14 +159,19 @@ public final class Keyspace {
 
     /** Null if the key's bucket has no separator, or the key is not one that such a bucket takes. */
     public OrderTable.@Nullable OrderKey orderKeyOf(Key key) {
-        GroupedKey grouped = GroupedKey.split(key, separatorOf(key));
+        Bytes separator = separatorOf(key);
+        GroupedKey grouped = separator == null ? null : GroupedKey.split(key, separator);
         return grouped == null || grouped.sortKey().length() > GroupedKey.MAX_SORT_KEY_LENGTH
                 ? null
                 : new OrderTable.OrderKey(groupHash(grouped), grouped.sortKey());
     }
 
-    private Bytes separatorOf(Key key) {
-        return separators.isEmpty() ? Bytes.EMPTY : separators.getOrDefault(key.bucketId(), Bytes.EMPTY);
+    /** Empty if the key's bucket has none, and null if no ring has named that bucket. */
+    private @Nullable Bytes separatorOf(Key key) {
+        Bucket bucket = bucketOf(key);
+        return bucket != null
+                ? bucket.separator()
+                : separators.getOrDefault(key.bucketId(), isDropped(key) ? Bytes.EMPTY : null);
     }
 
     /** Ascending by name. */

@@ -66,6 +66,7 @@ public final class LocalReplica {
     private final WorkMeter work;
     private final HybridClockMark clockMark;
     private final ChangeLog changes;
+    private final OrderRepair orderRepair;
     private long slowNanos = Long.MAX_VALUE;
 
     /** @param recovers false if no anti-entropy runs: then an empty disk is trusted */
@@ -114,6 +115,7 @@ public final class LocalReplica {
         this.clockMark = new HybridClockMark(hybridClock, node.storage());
         this.changes = new ChangeLog(this);
         this.lost = new LostKeys(this);
+        this.orderRepair = new OrderRepair(this);
         records.consult(lost);
     }
 
@@ -125,6 +127,7 @@ public final class LocalReplica {
                 .thenCompose(done -> tree.load())
                 .thenCompose(done -> rebuild.load())
                 .thenCompose(done -> lost.load())
+                .thenCompose(done -> orderRepair.load())
                 .thenCompose(done -> new TableRebuild(this, lostTables).run())
                 .thenCompose(done -> recovering.load())
                 .thenCompose(found -> found == RecoveringSlots.DiskState.WITHOUT_LEAVES
@@ -270,6 +273,10 @@ public final class LocalReplica {
 
     public ReplicaTable records() {
         return records;
+    }
+
+    public OrderRepair orderRepair() {
+        return orderRepair;
     }
 
     public LinkMarks marks() {

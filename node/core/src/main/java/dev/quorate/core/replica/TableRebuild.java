@@ -9,6 +9,7 @@ import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.UnlistedLeaves;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
@@ -32,6 +33,8 @@ final class TableRebuild {
     private final NodeContext node;
     private final Set<Table> lost;
     private final int endLeaf;
+    private final boolean listsGroups;
+    private final Storage.ScanBudget budget;
     private final LeafSums leaves = new LeafSums();
     // The leaves with a damaged block, which is erased only once the shard serves.
     private final BitSet unreadable = new BitSet();
@@ -42,11 +45,18 @@ final class TableRebuild {
         this.node = local.node();
         this.lost = lost;
         this.endLeaf = local.range().endSlot(LeafSums.DEPTH);
+        this.listsGroups =
+                lost.contains(Table.ORDER) && !local.keyspace().groupedIds().isEmpty();
+        // An entry with a long sort key is nearly as large as its record, and a page's entries must fit into one batch.
+        this.budget = listsGroups
+                ? new Storage.ScanBudget(PAGE.maxEntries(), (int)
+                        Math.min(PAGE.maxBytes(), node.storage().largestBatchBytes() / 4))
+                : PAGE;
     }
 
     /** Completes when all entries are durable. */
     CompletionStage<Void> run() {
-        if (lost.stream().allMatch(table -> table == Table.MARKS)) {
+        if (lost.stream().allMatch(table -> table == Table.MARKS || table == Table.ORDER && !listsGroups)) {
             return CompletableFuture.completedFuture(null);
         }
         WriteBatch batch = new WriteBatch();
@@ -59,7 +69,7 @@ final class TableRebuild {
 
     private void continueAt(int leaf) {
         if (leaf == endLeaf) {
-            storeLeaves();
+            storeUnlisted();
         } else {
             scan(leaf, LeafRebuild.rangeOf(leaf).from(), endLeaf);
         }
@@ -69,11 +79,12 @@ final class TableRebuild {
     private void scan(int leaf, Bytes from, int untilLeaf) {
         Storage.KeyRange range =
                 new Storage.KeyRange(from, LeafRebuild.rangeOf(untilLeaf - 1).endExclusive());
-        Watched.whenComplete(node.storage().scan(Table.DATA, range, PAGE), node.loop(), (page, failure) -> {
+        Watched.whenComplete(node.storage().scan(Table.DATA, range, budget), node.loop(), (page, failure) -> {
             if (page == null && untilLeaf > leaf + 1) {
                 scan(leaf, from, leaf + 1);
             } else if (page == null) {
                 unreadable.set(leaf);
+                mayLackEntries(leaf);
                 node.loop().after(Duration.ZERO, () -> continueAt(leaf + 1));
             } else {
                 WriteBatch batch = new WriteBatch();
@@ -96,10 +107,14 @@ final class TableRebuild {
     /** A damaged record stays out of its leaf, which then differs from those of the peers, and is repaired. */
     private void restore(WriteBatch batch, Storage.Entry entry) {
         StoredRecord record = local.records().decode(entry);
+        KeyHash hash = KeyHash.fromBytes(entry.key());
         if (record == null) {
+            mayLackEntries(MerkleTree.leafOf(hash));
             return;
         }
-        KeyHash hash = KeyHash.fromBytes(entry.key());
+        if (listsGroups) {
+            local.records().order().add(batch, record.key());
+        }
         if (lost.contains(Table.MERKLE)) {
             leaves.add(MerkleTree.leafOf(hash), local.tree().digest(hash, record.object()), 1);
         }
@@ -111,6 +126,22 @@ final class TableRebuild {
         }
         if (lost.contains(Table.CHANGES) && local.changes().feedOf(record).isOn()) {
             local.changes().expiries().add(batch, ChangeLog.nextExpiry(record), hash);
+        }
+    }
+
+    /** A query would take a record without an entry for absent, so the leaf's groups are not listed until {@link OrderRepair} can read it. */
+    private void mayLackEntries(int leaf) {
+        if (listsGroups) {
+            local.records().order().unlisted().add(leaf);
+        }
+    }
+
+    private void storeUnlisted() {
+        UnlistedLeaves unlisted = local.records().order().unlisted();
+        if (unlisted.isStored()) {
+            storeLeaves();
+        } else {
+            write(unlisted::store, this::storeLeaves);
         }
     }
 

@@ -41,6 +41,11 @@ public record HashRange(KeyHash first, KeyHash last) {
         return new HashRange(first, first.lastOfSlot(log2Slots));
     }
 
+    /** The hashes that the keys of a group can have. */
+    public static HashRange ofGroup(KeyHash group) {
+        return new HashRange(KeyHash.LOWEST.inGroup(group), KeyHash.HIGHEST.inGroup(group));
+    }
+
     public static HashRange of(KeyHash hash) {
         return new HashRange(hash, hash);
     }
@@ -49,11 +54,17 @@ public record HashRange(KeyHash first, KeyHash last) {
         return first.compareTo(other.last) <= 0 && other.first.compareTo(last) <= 0;
     }
 
-    /** The last hash of the first half; null if the range is so small that it seldom holds more than one record. */
+    /**
+     * The last hash of the first half; null if the range is so small that it seldom holds more than one record.
+     *
+     * @param withGroups whether keys may share their first 32 bits, so that only the next 32 tell them apart
+     */
     @Nullable
-    public KeyHash middle() {
+    public KeyHash middle(boolean withGroups) {
         long width = last.high() - first.high();
-        return Long.compareUnsigned(width, SMALLEST) <= 0 ? null : new KeyHash(first.high() + (width >>> 1), -1);
+        return Long.compareUnsigned(width, withGroups ? 0 : SMALLEST) <= 0
+                ? null
+                : new KeyHash(first.high() + (width >>> 1), -1);
     }
 
     public Storage.KeyRange keys() {

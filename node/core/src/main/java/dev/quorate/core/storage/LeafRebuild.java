@@ -48,6 +48,11 @@ public final class LeafRebuild {
     private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 1 << 20);
     private static final int DELTAS_PER_BATCH = 1024;
     private static final int ATTEMPTS = 5;
+
+    /** Only a large group makes a leaf so long. Reading it without a pause would take most of the loop's time for seconds. */
+    private static final int RECORDS_WITHOUT_PAUSE = 1 << 16;
+
+    private static final Duration PAUSE = Duration.ofMillis(2);
     private static final Storage.KeyRange SUSPECTS = Storage.KeyRange.below("suspect-leaf");
 
     /** Marks all leaves of erased spans in one bit set: an entry for each could exceed the batch that divides them among the loops. */
@@ -274,7 +279,7 @@ public final class LeafRebuild {
                     compare();
                 } else {
                     // The loop reads its sockets between timers.
-                    loop.after(Duration.ZERO, () -> scan(range.after(last)));
+                    loop.after(records > RECORDS_WITHOUT_PAUSE ? PAUSE : Duration.ZERO, () -> scan(range.after(last)));
                 }
             });
         }

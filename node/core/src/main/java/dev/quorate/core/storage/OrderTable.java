@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.zip.CRC32C;
@@ -53,14 +55,22 @@ public final class OrderTable {
 
     private final Storage storage;
     private final OrderKeys orderKeys;
+    private final UnlistedLeaves unlisted;
+    // Damaged entries that a repair will drop, unless it finds that a record needs their place.
+    private final SortedSet<Bytes> condemned = new TreeSet<>();
     private final CRC32C crc = new CRC32C();
     private final Metrics.Counter damaged;
 
     OrderTable(Storage storage, OrderKeys orderKeys, Metrics metrics) {
         this.storage = storage;
+        this.unlisted = new UnlistedLeaves(storage);
         this.orderKeys = orderKeys;
         this.damaged = metrics.counter(
-                "order_entries_damaged_total", "Entries of the table order found with a wrong checksum");
+                "order_listings_damaged_total", "Listings of the table order that met a wrong checksum");
+    }
+
+    public UnlistedLeaves unlisted() {
+        return unlisted;
     }
 
     /** Adds the entry of a key to the batch, if its bucket has a separator. */
@@ -68,6 +78,7 @@ public final class OrderTable {
         OrderKey entry = orderKeys.of(key);
         if (entry != null) {
             Bytes at = entry.toBytes();
+            condemned.remove(at);
             batch.andPut(Table.ORDER, at, checksum(at));
         }
     }
@@ -80,7 +91,7 @@ public final class OrderTable {
     }
 
     /**
-     * Lists the sort keys of a group. The stage fails if the table cannot be read, or if an entry is damaged, since a key could then be missing.
+     * Lists the sort keys of a group. The stage fails if the table cannot be read, or if a key could be missing because of damage.
      *
      * @param sortKeys each bound has at most one byte more than the longest sort key. Continue with {@link KeyRange#after} or {@link KeyRange#before}
      * @param reverse begins with the highest key
@@ -92,6 +103,9 @@ public final class OrderTable {
                 "a bound is longer than any sort key");
         KeyRange range =
                 new KeyRange(new OrderKey(group, sortKeys.from()).toBytes(), new OrderKey(group, end).toBytes());
+        if (unlisted.contains(MerkleTree.leafOf(group))) {
+            return beingRestored(group);
+        }
         if (range.isEmpty()) {
             return CompletableFuture.completedFuture(new Listing(List.of(), null));
         }
@@ -101,17 +115,62 @@ public final class OrderTable {
     }
 
     private CompletionStage<Listing> listing(KeyHash group, Storage.Page page) {
-        List<Bytes> sortKeys = new ArrayList<>(page.entries().size());
-        for (Storage.Entry entry : page.entries()) {
-            if (!entry.value().equals(checksum(entry.key()))) {
-                damaged.increment();
-                return CompletableFuture.failedFuture(
-                        new IllegalStateException("an entry of the group " + group + " is damaged"));
-            }
-            sortKeys.add(sortKeyIn(entry.key()));
+        int leaf = MerkleTree.leafOf(group);
+        if (!page.entries().stream().allMatch(this::isSound)) {
+            // The damage may have changed the entry's key, so any page of the group may lack it.
+            damaged.increment();
+            unlisted.add(leaf);
         }
+        if (unlisted.contains(leaf)) {
+            return beingRestored(group);
+        }
+        List<Bytes> sortKeys = new ArrayList<>(page.entries().size());
+        page.entries().forEach(entry -> sortKeys.add(sortKeyIn(entry.key())));
         Bytes last = page.resumeAfter();
         return CompletableFuture.completedFuture(new Listing(sortKeys, last == null ? null : sortKeyIn(last)));
+    }
+
+    private static CompletionStage<Listing> beingRestored(KeyHash group) {
+        return CompletableFuture.failedFuture(
+                new IllegalStateException("the entries of the group " + group + " are being restored"));
+    }
+
+    /** Whether the key of a record has a sound entry, or needs none. */
+    public CompletionStage<Boolean> lists(Key key) {
+        OrderKey entry = orderKeys.of(key);
+        if (entry == null) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Bytes at = entry.toBytes();
+        return storage.get(Table.ORDER, at).thenApply(value -> {
+            boolean sound = checksum(at).equals(value);
+            if (sound) {
+                // It was written again after the damaged one had been read.
+                condemned.remove(at);
+            }
+            return sound;
+        });
+    }
+
+    /** Notes the damaged entries of a page of this table for {@link #dropCondemned}. Returns how many are noted now. */
+    public int condemnDamaged(Storage.Page page) {
+        page.entries().stream().filter(entry -> !isSound(entry)).forEach(entry -> condemned.add(entry.key()));
+        return condemned.size();
+    }
+
+    /** Adds the removal of the noted entries to the batch, except for those that were written again. Call it when every record has its entry. */
+    public void dropCondemned(WriteBatch batch) {
+        condemned.forEach(at -> batch.andDelete(Table.ORDER, at));
+        condemned.clear();
+    }
+
+    /** Leaves the noted entries where they are. */
+    public void spareCondemned() {
+        condemned.clear();
+    }
+
+    private boolean isSound(Storage.Entry entry) {
+        return entry.value().equals(checksum(entry.key()));
     }
 
     private static Bytes sortKeyIn(Bytes at) {

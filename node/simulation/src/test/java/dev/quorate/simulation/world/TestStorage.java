@@ -220,7 +220,8 @@ public final class TestStorage implements Storage {
         changeOnDisk(table, TreeMap::clear);
     }
 
-    private void changeOnDisk(Table table, Consumer<TreeMap<Bytes, Bytes>> change) {
+    /** Changes the synced entries of a table behind the back of the node. */
+    public void changeOnDisk(Table table, Consumer<TreeMap<Bytes, Bytes>> change) {
         Check.state(!hasUnsynced(), "sync or crash before changing table %s on the disk", table);
         change.accept(disk.table(table));
         open(loop);

@@ -87,7 +87,7 @@ public final class ScanCoordinator {
     public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done) {
         try {
             gate.require(Feature.SCANS, "Scan");
-            PageAttempt attempt = new PageAttempt(scan, own, timeout, done);
+            PageAttempt attempt = new PageAttempt(GroupedScans.prepare(scan, local.keyspace()), own, timeout, done);
             pages.increment();
             attempt.askSlots();
         } catch (ClientGate.RefusedException refused) {

@@ -169,6 +169,11 @@ final class SlotScan {
         for (Map.Entry<NodeId, PeerReply.PageScanned> page : pages.entrySet()) {
             int position = row.indexOf(page.getKey());
             for (KeyedObject record : page.getValue().records()) {
+                if (!local.keyspace().knowsBucketOf(record.key())) {
+                    // A scan of all buckets gives those that its coordinator knows. Other keys have no hash here
+                    // (groups.md Q9).
+                    continue;
+                }
                 KeyHash hash = local.keyspace().hash(record.key());
                 if (hash.compareTo(coveredTo) <= 0) {
                     merge.add(position, hash, record);

@@ -218,7 +218,7 @@ public final class RequestLedger {
 
     /** A keyed hash of 128 bits over key and request id, so that two writes practically never share one. */
     private KeyHash idOf(WriteCommand command, KeyHash hash) {
-        KeyHash requestId = keyspace.hash(new Key(0, command.requestId()));
+        KeyHash requestId = keyspace.plainHash(new Key(0, command.requestId()));
         return new KeyHash(hash.high() + requestId.high(), hash.low() + requestId.low());
     }
 

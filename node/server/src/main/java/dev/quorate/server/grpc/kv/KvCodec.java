@@ -110,7 +110,8 @@ public final class KvCodec {
                 count(true, request.getPageSize()).orElseThrow(),
                 ProtoValues.copyOf(request.getPageToken()),
                 consistency,
-                count(options.hasR(), options.getR())));
+                count(options.hasR(), options.getR()),
+                request.getKnowsGroups()));
     }
 
     /** A query is always strict, so that a client may pass the options of its gets, whatever their mode is. */

@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
@@ -74,6 +77,11 @@ public record ClusterIdentity(
                 digest,
                 proof,
                 new KeyHasher(cluster.hashSeed()));
+    }
+
+    /** The hash by which the log names a key, and a scan finds it. */
+    KeyHash hashOf(Key key) {
+        return hasher.hash(key, ring.state().buckets().separators().getOrDefault(key.bucketId(), Bytes.EMPTY));
     }
 
     /** Releases without levels send none. */

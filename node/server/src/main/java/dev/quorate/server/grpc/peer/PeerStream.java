@@ -490,9 +490,8 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
         private void tellTooLarge(String why) {
             if (service.tooLargeLines.permits(key == null ? "no key" : key)) {
-                String hash = key == null
-                        ? "HASH"
-                        : service.identity.hasher().hash(key).toString();
+                String hash =
+                        key == null ? "HASH" : service.identity.hashOf(key).toString();
                 LOG.warn(
                         "a key cannot be exchanged with {}: {}. Other keys are not affected. Find it with 'kvctl scan"
                                 + " --all-buckets --keys-only --hash {}'; resolve its siblings (kvctl key resolve), or"
