@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.proto.admin.v1.BucketServiceGrpc;
+import dev.quorate.proto.admin.v1.CreateBucketRequest;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.sdk.Bucket;
@@ -75,6 +81,7 @@ final class RollingUpgradeIT {
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             trial.goOnFor(OPERATIONS);
             assertServesTypes(cluster, client);
+            assertThePreviousSdkUsesGroups(cluster, client);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.endLoad();
             trial.awaitEqual(Duration.ofSeconds(90));
@@ -99,6 +106,7 @@ final class RollingUpgradeIT {
                 replace(trial, cluster.node(number), Programs.THIS_RELEASE);
                 assertEachKeyCountsTo(number, numbers);
             }
+            assertRefusesASeparator(cluster.node(1));
             replace(trial, cluster.node(1), previous);
             assertEachKeyCountsTo(3, numbers);
             // The previous release could not read the record if its expiry had milliseconds.
@@ -197,6 +205,47 @@ final class RollingUpgradeIT {
         assertThat(client.bucket("set").members("k")).containsExactly("item");
         assertThat(client.bucket("linearizable").increment("k", 2)).isEqualTo(2);
         assertThat(client.bucket("counter").increment("k", 3)).isEqualTo(3);
+    }
+
+    /** kvctl checks the level by itself, so this asks the node. */
+    private static void assertRefusesASeparator(ClusterNode node) {
+        CreateBucketRequest.Builder request = CreateBucketRequest.newBuilder();
+        request.getBucketBuilder().setName("chats").setSeparator(ByteString.copyFromUtf8("/"));
+        assertThatThrownBy(() -> node.askAdmin(
+                        channel -> BucketServiceGrpc.newBlockingStub(channel).createBucket(request.build())))
+                .hasMessageContainingAll("A bucket with a separator", "kvctl cluster upgrade");
+    }
+
+    /** It hashes whole keys, so its calls may take one more hop, and it would skip keys when it resumes a scan. */
+    private void assertThePreviousSdkUsesGroups(Cluster cluster, QuorateClient client) throws Exception {
+        cluster.administer("bucket", "create", "chats", "--separator", "/");
+        try (DriverProcess previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("sdks"))
+                .javaSdk()) {
+            JsonObject connect = step("connect", "");
+            JsonArray seeds = new JsonArray();
+            seeds.add(cluster.seeds(List.of(1)));
+            connect.add("seeds", seeds);
+            connect.addProperty("ca", cluster.operator().publicAuthority().toString());
+            connect.addProperty("token", cluster.operator().token());
+            previous.perform(connect);
+            for (int number = 0; number < 10; number++) {
+                String key = "chat" + number + "/1";
+                assertThat(previous.perform(step("put", key)).keySet()).contains("written");
+                assertThat(previous.perform(step("get", key)).get("value")).hasToString("\"hello\"");
+                assertThat(client.bucket("chats", Codec.utf8()).get(key).value())
+                        .isEqualTo("hello");
+            }
+            assertThat(previous.perform(step("scan", "")).toString()).contains("WRONG_BUCKET_TYPE", "upgrade the SDK");
+        }
+    }
+
+    private static JsonObject step(String op, String key) {
+        JsonObject step = JsonParser.parseString("{client: a, bucket: chats, codec: text, value: hello}")
+                .getAsJsonObject();
+        step.addProperty("op", op);
+        step.addProperty("key", key);
+        step.addProperty("timeout", Trial.TIMEOUT.toMillis());
+        return step;
     }
 
     private static void replace(Trial trial, ClusterNode node, String release) throws Exception {

@@ -160,11 +160,12 @@ class GroupedBucketTest {
         world.commitBuckets(catalog -> catalog.with(ofType(BucketType.SIBLINGS)));
         world.b.learnRing();
         world.c.learnRing();
-        // A record that a peer sends by itself would make the node fetch the ring.
-        world.cluster.lose(message -> message.isRequest()
-                && message.to().equals(world.a.id)
-                && (message.request() instanceof PeerRequest.AskHintCredits
-                        || message.request() instanceof PeerRequest.CompareRoots));
+        // The node must not get the ring by gossip, nor fetch it for a record that a peer sends by itself.
+        world.cluster.lose(message -> message.request() instanceof PeerRequest.OfTopology
+                || message.request() instanceof PeerRequest.AskHintCredits
+                || message.request() instanceof PeerRequest.CompareRoots
+                        && message.isRequest()
+                        && message.to().equals(world.a.id));
         world.a.disconnect();
         ClientCalls.wrote(world.cluster, world.b.id, writing("siblings", "new/1", "v"));
         world.a.reconnect();

@@ -10,6 +10,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ class OrderDamageTest {
     private static final List<String> ALL = List.of("1", "2", "3");
 
     enum Mistake {
+        Q2_A_QUERY_REMOVES_AN_ENTRY_WITHOUT_A_RECORD,
         Q2_A_WRONG_CHECKSUM_IS_IGNORED,
         Q2_A_DAMAGED_ENTRY_IS_ONLY_DROPPED,
         Q2_AN_ENTRY_THAT_WAS_WRITTEN_AGAIN_IS_DROPPED,
@@ -36,6 +38,8 @@ class OrderDamageTest {
     @WithMistakes
     void aMistakeIsCaught(Mistake mistake) {
         Runnable story = switch (mistake) {
+            case Q2_A_QUERY_REMOVES_AN_ENTRY_WITHOUT_A_RECORD ->
+                this::aQuerySkipsAnEntryWithoutARecordAndLeavesItToANewWrite;
             case Q2_A_WRONG_CHECKSUM_IS_IGNORED, Q2_A_DAMAGED_ENTRY_IS_ONLY_DROPPED ->
                 this::anEntryWhoseKeyIsGarbledIsReplaced;
             case Q2_AN_ENTRY_THAT_WAS_WRITTEN_AGAIN_IS_DROPPED -> this::anEntryWhoseChecksumIsGarbledIsWrittenAgain;
@@ -59,6 +63,36 @@ class OrderDamageTest {
     private static GroupWorld filled(GroupWorld world) {
         world.put("chat/1", "chat/2", "chat/3");
         return world;
+    }
+
+    @Test
+    void aQuerySkipsAnEntryWithoutARecordAndLeavesItToANewWrite() {
+        QueryWorld world = new QueryWorld();
+        CoreNode owner = world.cluster.node(world.a);
+        WriteBatch leftByDamage = new WriteBatch();
+        replica(owner).records().order().add(leftByDamage, QueryWorld.key("chat/1"));
+        assertThat(owner.storage.commit(leftByDamage)).isCompleted();
+
+        owner.storage.holdReads();
+        var query = world.begin(world.a, new QueryWorld.Asked().r(3));
+        world.cluster.deliver();
+        Runnable lookUpFindsNothing = owner.storage.takeHeldReads();
+        world.put(List.of("chat/1"), "v");
+        lookUpFindsNothing.run();
+
+        assertThat(world.answer(query).keys()).isEmpty();
+        assertThat(owner.storage.content(Table.ORDER)).hasSize(1);
+    }
+
+    @Test
+    void aQueryIsAnsweredByTheOtherOwnersWhileEntriesAreRestored() {
+        QueryWorld world = new QueryWorld();
+        world.put(QueryWorld.keys(1, 3), "v");
+        CoreNode owner = world.cluster.node(world.a);
+        owner.storage.changeOnDisk(Table.ORDER, entries -> entries.put(entries.lastKey(), Bytes.utf8("junk")));
+
+        assertThat(world.all(world.a, new QueryWorld.Asked().r(1))).isEqualTo(QueryWorld.keys(1, 3));
+        assertThat(owner.count("order_listings_damaged_total")).isEqualTo(1);
     }
 
     @Test

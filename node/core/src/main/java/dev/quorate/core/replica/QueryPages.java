@@ -244,7 +244,7 @@ public final class QueryPages {
             if (local.keyspace().bucketOf(request.key()) == null || !node.time().isKnown()) {
                 return PeerReply.Refusal.NOT_READY;
             }
-            HashRange hashes = new HashRange(KeyHash.LOWEST.inGroup(group), KeyHash.HIGHEST.inGroup(group));
+            HashRange hashes = HashRange.ofGroup(group);
             return ScanPages.refusal(local, request.key().bucketId(), hashes, request.rowEpoch());
         }
 
