@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -85,6 +86,13 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private @Nullable Long groups;
 
     @Option(
+            names = "--memory-table",
+            paramLabel = "SIZE",
+            description =
+                    "storage.memoryTable of the nodes. With a tenth of it, a tenth of the keys needs as many flushes. Default: that of a node.")
+    private @Nullable String memoryTable;
+
+    @Option(
             names = "--duration",
             paramLabel = "DURATION",
             defaultValue = "10s",
@@ -121,6 +129,11 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     @Override
     protected String usualHeap() {
         return StorageNode.HEAP;
+    }
+
+    @Override
+    protected Map<String, String> overrides() {
+        return memoryTable == null ? Map.of() : Map.of("QUORATE_STORAGE_MEMORY_TABLE", memoryTable);
     }
 
     private void measureAlone() throws IOException, InterruptedException {
