@@ -136,7 +136,7 @@ func (c *call) prepare(ctx context.Context) *Error {
 		needed, feature = exactExpiryLevel, "EnsureTTL and IncrementWithResult"
 	}
 	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
-	if known := c.client.ring.Load(); known.epoch == 0 || known.level < needed {
+	if known := c.client.ring.Load(); known.epoch == 0 || known.level < needed || c.queriesNewBucket(known) {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
 			return err
 		}
@@ -151,6 +151,13 @@ func (c *call) prepare(ctx context.Context) *Error {
 			"TTL, Touch and IfCurrent need cluster level %d, not %d; run 'kvctl cluster upgrade'", expiryLevel, level)
 	}
 	return nil
+}
+
+// queriesNewBucket reports whether the call is a query for which the ring shows no separator. The bucket
+// was probably created since.
+func (c *call) queriesNewBucket(known *ring) bool {
+	_, isQuery := c.request.(*kvpb.QueryRequest)
+	return isQuery && !known.hasSeparator(c.bucket)
 }
 
 // mayRepeatAnywhere reports whether any node may get a write that may have been applied. That does no

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	statuspb "google.golang.org/genproto/googleapis/rpc/status"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )
 
@@ -98,4 +99,13 @@ func statusError(address string, s *statuspb.Status, fallback string) *Error {
 
 func grpcError(address string, err error, fallback string) *Error {
 	return statusError(address, status.Convert(err).Proto(), fallback)
+}
+
+// unaryError translates the failure of a call at a node that has greeted, and so offers the service.
+func unaryError(address string, err error) *Error {
+	if s := status.Convert(err); s.Code() == codes.Unimplemented && len(s.Details()) == 0 {
+		return newError(ReasonNotBuilt, "%s does not know this call, because it runs an earlier release; "+
+			"restart all nodes with the new release, then run 'kvctl cluster upgrade'", address)
+	}
+	return grpcError(address, err, ReasonConnectionLost)
 }

@@ -25,6 +25,7 @@ type fakeNode struct {
 	admits    func(token string) bool
 	beforePut func()
 	scan      func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
+	query     func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
 	// describe changes the topology, and perform replaces the answers.
 	describe func(*kvpb.Topology)
 	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
@@ -72,17 +73,23 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 		}
 		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: topology})
 	case scanMethod:
-		var request kvpb.ScanRequest
-		if err := stream.RecvMsg(&request); err != nil {
-			return err
-		}
-		page, err := f.scan(&request)
-		if err != nil {
-			return err
-		}
-		return stream.SendMsg(page)
+		return servePage(stream, f.scan)
+	case queryMethod:
+		return servePage(stream, f.query)
 	}
 	return f.servePipeline(stream)
+}
+
+func servePage[Request, Response any](stream grpc.ServerStream, read func(*Request) (*Response, error)) error {
+	var request Request
+	if err := stream.RecvMsg(&request); err != nil {
+		return err
+	}
+	page, err := read(&request)
+	if err != nil {
+		return err
+	}
+	return stream.SendMsg(page)
 }
 
 func (f fakeNode) servePipeline(stream grpc.ServerStream) error {

@@ -3,6 +3,9 @@ package quorate
 import (
 	"encoding/binary"
 	"math/bits"
+	"strings"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 // keyHash is the place of a key on the ring. Hashes are ordered by their bytes.
@@ -13,7 +16,23 @@ func (h keyHash) slot(log2Slots uint32) int {
 	return int(binary.BigEndian.Uint64(h[:]) >> (64 - log2Slots))
 }
 
-// hashKey computes SipHash-2-4-128 of the bucket id and the key, as the nodes do.
+// groupBytes is the number of leading bytes that the hashes of all keys with one partition key share.
+const groupBytes = 4
+
+// hashInBucket returns the hash of a key, as the nodes compute it. In a bucket with a separator, its first
+// bytes come from the key up to and including its first separator.
+func hashInBucket(seed []byte, bucket *kvpb.Topology_Bucket, key string) keyHash {
+	hash := hashKey(seed, bucket.GetId(), key)
+	if separator := bucket.GetSeparator(); len(separator) > 0 {
+		if at := strings.IndexByte(key, separator[0]); at >= 0 {
+			group := hashKey(seed, bucket.GetId(), key[:at+1])
+			copy(hash[:groupBytes], group[:])
+		}
+	}
+	return hash
+}
+
+// hashKey computes SipHash-2-4-128 of the bucket id and the whole key.
 func hashKey(seed []byte, bucketID uint32, key string) keyHash {
 	input := binary.BigEndian.AppendUint32(make([]byte, 0, 64), bucketID)
 	input = append(input, key...)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 func TestHashesAndSlotsAgreeWithTheVectors(t *testing.T) {
@@ -27,7 +29,8 @@ func TestHashesAndSlotsAgreeWithTheVectors(t *testing.T) {
 				key[i] = byte(i)
 			}
 		}
-		hash := hashKey(seed, uint32(bucketID), string(key))
+		separator, _ := hex.DecodeString(row[7])
+		hash := hashInBucket(seed, &kvpb.Topology_Bucket{Id: uint32(bucketID), Separator: separator}, string(key))
 		got := fmt.Sprintf("%x %d %d", hash, hash.slot(10), hash.slot(16))
 		if want := strings.Join(row[3:6], " "); got != want {
 			t.Errorf("%s: got %s, want %s", row[6], got, want)

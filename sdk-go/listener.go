@@ -31,6 +31,8 @@ const (
 	OperationDelete    Operation = "delete"
 	OperationIncrement Operation = "increment"
 	OperationUpdateSet Operation = "update_set"
+	// OperationQuery is one page of a query. Its key is the prefix.
+	OperationQuery Operation = "query"
 )
 
 // CallInfo describes a call that has ended.
@@ -61,6 +63,8 @@ func operationOf(request proto.Message) Operation {
 		return OperationIncrement
 	case *kvpb.UpdateSetRequest:
 		return OperationUpdateSet
+	case *kvpb.QueryRequest:
+		return OperationQuery
 	}
 	return ""
 }

@@ -37,8 +37,8 @@ type Options struct {
 	EnsureTTL bool
 
 	// Touch makes Get, Read and GetMany extend the life of expiring values to this time from now. Nodes
-	// skip an extension of less than a tenth of it. Updates and scans refuse Touch, and so does a Put
-	// with neither TTL nor KeepTTL, whose value might never expire.
+	// skip an extension of less than a tenth of it. Updates, scans and queries refuse Touch, and so does a
+	// Put with neither TTL nor KeepTTL, whose value might never expire.
 	Touch time.Duration
 
 	// R is the number of replicas that must answer a read. It overrides Consistency.
@@ -47,7 +47,7 @@ type Options struct {
 	// W is the number of replicas that must store a write. It overrides Consistency.
 	W int
 
-	// Mode says whether fallback nodes count towards R and W. Scans are always strict.
+	// Mode says whether fallback nodes count towards R and W. Scans and queries are always strict.
 	Mode Mode
 
 	// Holder is the name under which Lease and AwaitLease take a lease, such as this process's address. It

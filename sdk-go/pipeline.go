@@ -18,6 +18,7 @@ import (
 const (
 	pipelineMethod = "/quorate.kv.v1.KvService/Pipeline"
 	scanMethod     = "/quorate.kv.v1.KvService/Scan"
+	queryMethod    = "/quorate.kv.v1.KvService/Query"
 	changesMethod  = "/quorate.kv.v1.KvService/Changes"
 	topologyMethod = "/quorate.kv.v1.TopologyService/GetTopology"
 )
@@ -141,6 +142,9 @@ func (p *pipeline) add(a *attempt) {
 	case *kvpb.ScanRequest:
 		p.invoke(p.lastID, a, scanMethod, &kvpb.ScanResponse{})
 		return
+	case *kvpb.QueryRequest:
+		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
+		return
 	case *kvpb.GetTopologyRequest:
 		p.invoke(p.lastID, a, topologyMethod, &kvpb.GetTopologyResponse{})
 		return
@@ -190,8 +194,8 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.M
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expectAnswer()
-	if method != topologyMethod {
-		// A page takes long at a healthy node too, and a watch of a quiet bucket would ping for ever.
+	if method == scanMethod || method == changesMethod {
+		// Such a page takes long at a healthy node too, and a watch of a quiet bucket would ping for ever.
 		a.waitsFrom = p.node.client.now() + min(patience, time.Until(a.deadline)/2)
 	}
 	p.invoked[id] = a
@@ -212,7 +216,7 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.M
 			// No late answer can come, so a node without pings would stay silent for good.
 			p.pulse.forgive()
 		}
-		a.finish(p.boot, nil, grpcError(p.node.address, err, ReasonConnectionLost))
+		a.finish(p.boot, nil, unaryError(p.node.address, err))
 	})
 }
 

@@ -18,6 +18,9 @@ const changesLevel = 7
 // exactExpiryLevel is the cluster level from which an increment can ensure an expiry, and returns it.
 const exactExpiryLevel = 8
 
+// queryLevel is the cluster level from which buckets can have a separator.
+const queryLevel = 8
+
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
 	proto.Message
@@ -68,6 +71,8 @@ func levelFor(request proto.Message) (level uint32, feature string) {
 		return typesLevel, "bucket types"
 	case *kvpb.ChangesRequest:
 		return changesLevel, "watches"
+	case *kvpb.QueryRequest:
+		return queryLevel, "queries"
 	}
 	return 0, ""
 }

@@ -83,12 +83,17 @@ func (r *ring) isSoleEntrance(n *node) bool {
 		!slices.ContainsFunc(r.nodes[:r.members], (*node).isConnected)
 }
 
+// hasSeparator is false also if this ring does not know the bucket yet.
+func (r *ring) hasSeparator(bucketName string) bool {
+	return len(r.buckets[bucketName].GetSeparator()) > 0
+}
+
 // owners returns the replicas of a key, or nil if this ring does not know the bucket yet.
 func (r *ring) owners(bucketName, key string) []*node {
 	bucket, ok := r.buckets[bucketName]
 	if !ok {
 		return nil
 	}
-	row := hashKey(r.hashSeed, bucket.GetId(), key).slot(r.log2Slots) * r.rowWidth
+	row := hashInBucket(r.hashSeed, bucket, key).slot(r.log2Slots) * r.rowWidth
 	return r.table[row : row+int(bucket.GetN())]
 }

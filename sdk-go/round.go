@@ -10,7 +10,7 @@ import (
 )
 
 // patience is how long a hedge, or a write that is repeated and not hedged, waits for a node that ails, and
-// how long a get waits for one that seems healthy.
+// how long a get or a query waits for one that seems healthy.
 const patience = 500 * time.Millisecond
 
 // round is one attempt of a call, together with its hedge if it gets one. The first success wins. A
@@ -192,7 +192,7 @@ func (r *round) look() verdict {
 		return stay
 	}
 	better := c.betterNode(r.first, nil)
-	if better == nil && c.isGet() && !now.Before(r.patientUntil) {
+	if better == nil && c.isQuickRead() && !now.Before(r.patientUntil) {
 		// A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
 		better = c.untriedOwner(r.first.node)
 	}
@@ -271,7 +271,7 @@ func (r *round) untilNextLook() time.Duration {
 		}
 	case c.hedged && r.repeatAt.IsZero():
 		return left
-	case c.isGet() && now.Before(r.patientUntil):
+	case c.isQuickRead() && now.Before(r.patientUntil):
 		delay = min(delay, r.patientUntil.Sub(now))
 	case c.mayHedge():
 	case !c.mayRepeatWhileOpen() && c.terms.restartable == nil:
@@ -282,10 +282,13 @@ func (r *round) untilNextLook() time.Duration {
 	return min(delay, left)
 }
 
-// isGet is false for a page of a scan or a watch, which takes long at a healthy node too.
-func (c *call) isGet() bool {
-	_, ok := c.request.(*kvpb.GetRequest)
-	return ok
+// isQuickRead is false for a page of a scan or a watch, which takes long at a healthy node too.
+func (c *call) isQuickRead() bool {
+	switch c.request.(type) {
+	case *kvpb.GetRequest, *kvpb.QueryRequest:
+		return true
+	}
+	return false
 }
 
 // mayHedge reports whether two attempts at once do no harm. That holds for reads, and for linearizable

@@ -12,7 +12,8 @@ const maxPageSize = 1000
 
 // ScanOptions select the keys of a [Scanner].
 type ScanOptions struct {
-	// Prefix limits the scan to the keys that begin with these bytes. The nodes still read the whole bucket.
+	// Prefix limits the scan to the keys that begin with these bytes. The nodes still read the whole bucket,
+	// unless the prefix contains the bucket's separator.
 	Prefix string
 	// KeysOnly leaves out values and contexts. [Versioned.Value] then returns an error.
 	KeysOnly bool
@@ -97,10 +98,7 @@ func (s *Scanner[T]) take() Versioned[T] {
 	s.pending = s.pending[1:]
 	s.position.last = s.placeOf(entry)
 	s.leaveFinishedPage()
-
-	v := newVersioned(s.bucket.codec, string(entry.GetKey()), entry)
-	v.keyOnly = s.options.KeysOnly
-	return v
+	return newEntry(s.bucket.codec, entry, s.options.KeysOnly)
 }
 
 func (s *Scanner[T]) leaveFinishedPage() {
@@ -113,12 +111,13 @@ func (s *Scanner[T]) leaveFinishedPage() {
 func (s *Scanner[T]) fetchPage(ctx context.Context) error {
 	b := s.bucket.With(Options{Mode: Strict})
 	request := &kvpb.ScanRequest{
-		Bucket:    b.name,
-		Prefix:    []byte(s.options.Prefix),
-		KeysOnly:  s.options.KeysOnly,
-		PageSize:  uint32(min(s.options.PageSize, maxPageSize)),
-		PageToken: s.position.pageToken,
-		Options:   b.readOptions(),
+		Bucket:      b.name,
+		Prefix:      []byte(s.options.Prefix),
+		KeysOnly:    s.options.KeysOnly,
+		PageSize:    uint32(min(s.options.PageSize, maxPageSize)),
+		PageToken:   s.position.pageToken,
+		Options:     b.readOptions(),
+		KnowsGroups: true,
 	}
 	fetch := call{client: b.client, bucket: b.name, request: request}
 	page, err := run[*kvpb.ScanResponse](ctx, &fetch)
@@ -165,6 +164,6 @@ func (s *Scanner[T]) alreadyPassed(entry *kvpb.ScanResponse_Entry) bool {
 }
 
 func (s *Scanner[T]) placeOf(entry *kvpb.ScanResponse_Entry) *keyPlace {
-	id := s.ring.buckets[s.bucket.name].GetId()
-	return &keyPlace{BucketID: id, Hash: hashKey(s.ring.hashSeed, id, string(entry.GetKey()))}
+	bucket := s.ring.buckets[s.bucket.name]
+	return &keyPlace{BucketID: bucket.GetId(), Hash: hashInBucket(s.ring.hashSeed, bucket, string(entry.GetKey()))}
 }

@@ -28,7 +28,7 @@ type Versioned[T any] struct {
 	siblings   []*kvpb.Sibling
 	report     encodedReport
 	answeredBy *node
-	// keyOnly is true if the key has values, but the scan has not fetched them.
+	// keyOnly is true if the key has values, but the scan or query has not fetched them.
 	keyOnly bool
 	// isSet is true if the siblings are known to be the items of a set.
 	isSet bool
@@ -72,6 +72,13 @@ func newVersioned[T any](codec Codec[T], key string, r record) Versioned[T] {
 	return Versioned[T]{Key: key, Context: r.GetContext(), Partial: r.GetPartial(), codec: codec, siblings: siblings}
 }
 
+// newEntry returns an entry of a scan or a query.
+func newEntry[T any](codec Codec[T], entry *kvpb.ScanResponse_Entry, keyOnly bool) Versioned[T] {
+	v := newVersioned(codec, string(entry.GetKey()), entry)
+	v.keyOnly = keyOnly
+	return v
+}
+
 // oldestFirst breaks ties by the version id, so that all clients see the same order.
 func oldestFirst(a, b *kvpb.Sibling) int {
 	return cmp.Or(
@@ -86,7 +93,7 @@ func (v Versioned[T]) Found() bool {
 }
 
 // ExpiresAt returns the time at which the last value of the key expires. It returns false if a value
-// never expires, if the key is absent, and in a scan with [ScanOptions.KeysOnly].
+// never expires, if the key is absent, and in a scan or query with KeysOnly.
 func (v Versioned[T]) ExpiresAt() (at time.Time, expires bool) {
 	at = expiryOf(v.siblings).at
 	return at, !at.IsZero()
@@ -101,7 +108,7 @@ func (v Versioned[T]) Version() uint64 {
 	return v.siblings[0].GetVersion()
 }
 
-// Report says which replicas have answered the read. It is zero for the entry of a scan.
+// Report says which replicas have answered the read. It is zero for the entry of a scan or query.
 func (v Versioned[T]) Report() Report {
 	return newReport(v.report.decode())
 }
@@ -109,7 +116,7 @@ func (v Versioned[T]) Report() Report {
 // Siblings decodes all values of the key, and returns the oldest first.
 func (v Versioned[T]) Siblings() (values []T, err error) {
 	if v.keyOnly {
-		return nil, invalidRequest(v.Key, "a scan with KeysOnly has no values; get the key, or scan without that option")
+		return nil, invalidRequest(v.Key, "a scan or query with KeysOnly has no values; get the key, or omit that option")
 	}
 	values = make([]T, len(v.siblings))
 	for i, sibling := range v.siblings {

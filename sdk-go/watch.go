@@ -129,8 +129,8 @@ func (w *watcher[T]) next(ctx context.Context) (WatchPage[T], error) {
 func (w *watcher[T]) existing(ctx context.Context) (WatchPage[T], error) {
 	response, err := run[*kvpb.ScanResponse](ctx, w.call(&kvpb.ScanRequest{
 		Bucket: w.bucket.name, Prefix: w.prefix, FirstHash: w.firstHash, LastHash: w.lastHash,
-		PageToken: w.position.scanToken,
-		Options:   &kvpb.ReadOptions{Consistency: kvpb.Consistency_CONSISTENCY_QUORUM},
+		PageToken: w.position.scanToken, KnowsGroups: true,
+		Options: &kvpb.ReadOptions{Consistency: kvpb.Consistency_CONSISTENCY_QUORUM},
 	}))
 	if err != nil {
 		return WatchPage[T]{}, err

@@ -11,6 +11,8 @@ inputs:
       - quorate.kv.v1.MergedValue
       - quorate.kv.v1.PipelineRequest
       - quorate.kv.v1.PipelineResponse
+      - quorate.kv.v1.QueryRequest
+      - quorate.kv.v1.QueryResponse
       - quorate.kv.v1.ScanRequest
       - quorate.kv.v1.ChangesRequest
       - quorate.kv.v1.ScanResponse

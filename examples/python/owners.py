@@ -10,7 +10,7 @@
    known_epoch 0: an address can change without a new epoch.
 
 Without arguments, this file checks its hash with docs/hash-vectors.csv, which OpenSSL has computed. There, a key is "hex:" and its bytes, or "counting:"
-and a length: the bytes 0, 1, 2 ... 255, 0, 1 ... To compute one yourself:
+and a length: the bytes 0, 1, 2 ... 255, 0, 1 ... The separator is in hex, or empty. To compute the hash of a whole key yourself:
 
     printf '\\0\\0\\0\\1user:42' > message
     openssl mac -in message -macopt hexkey:000102030405060708090a0b0c0d0e0f -macopt size:16 SIPHASH
@@ -47,9 +47,18 @@ def siphash128(seed: bytes, message: bytes) -> bytes:
     return first.to_bytes(8, "little") + second.to_bytes(8, "little")
 
 
+def key_hash(seed: bytes, bucket_id: int, separator: bytes, key: bytes) -> bytes:
+    """In a bucket with a separator, the first four bytes come from the key up to and including its first separator."""
+    hash = siphash128(seed, bucket_id.to_bytes(4, "big") + key)
+    if separator and separator in key:
+        group = key[:key.index(separator) + 1]
+        return siphash128(seed, bucket_id.to_bytes(4, "big") + group)[:4] + hash[4:]
+    return hash
+
+
 def owners(topology, bucket, key: bytes) -> list:
-    """The nodes that own the key. A row of the table may be longer than the bucket's n: only the first n nodes own its keys."""
-    hash = siphash128(topology.hash_seed, bucket.id.to_bytes(4, "big") + key)
+    """The nodes that own the key, or the prefix of a query. A row of the table may be longer than the bucket's n: only the first n nodes own its keys."""
+    hash = key_hash(topology.hash_seed, bucket.id, bucket.separator, key)
     slot = int.from_bytes(hash[:8], "big") >> (64 - topology.log2_slots)
     first = slot * topology.row_width
     return [topology.nodes[position] for position in topology.owners[first:first + bucket.n]]
@@ -64,6 +73,6 @@ if __name__ == "__main__":
     vectors = pathlib.Path(__file__).resolve().parents[2] / "docs" / "hash-vectors.csv"
     with vectors.open(encoding="utf-8") as lines:
         for row in csv.DictReader(lines):
-            message = int(row["bucket_id"]).to_bytes(4, "big") + key_of(row["key"])
-            assert siphash128(bytes.fromhex(row["seed"]), message).hex() == row["hash"], row
+            hash = key_hash(bytes.fromhex(row["seed"]), int(row["bucket_id"]), bytes.fromhex(row["separator"]), key_of(row["key"]))
+            assert hash.hex() == row["hash"], row
     print("all hashes agree")

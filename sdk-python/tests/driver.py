@@ -88,8 +88,19 @@ async def scan(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     entries = []
     while len(entries) != step.get("limit") and (entry := next(cursor, None) if BLOCKING else await anext(cursor, None)):
         entries.append(entry)
+    return listed(step, entries) | {"position": cursor.position}
+
+
+async def query(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
+    bounds = {name: key_of(step, name) for name in ("start", "end", "after") if name in step}
+    shape = {"reverse": "reverse" in step, "limit": step.get("limit"), "keys_only": "keysOnly" in step, "page_size": step.get("pageSize")}
+    entries = bucket.query(key_of(step, "prefix"), **bounds, **shape, **options_of(step))
+    return listed(step, list(entries) if BLOCKING else [entry async for entry in entries])
+
+
+def listed(step: dict[str, Any], entries: list[quorate.Versioned[Any]]) -> dict[str, Any]:
     keys = [entry.key_bytes.hex() if step.get("binaryKeys") else entry.key for entry in entries]
-    result = {"keys": keys, "count": len(entries), "position": cursor.position}
+    result: dict[str, Any] = {"keys": keys, "count": len(entries)}
     if not step.get("keysOnly"):
         result["values"] = {key: entry.value for key, entry in zip(keys, entries, strict=True)}
     return result
@@ -175,6 +186,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             await call(bucket.delete_many, step["keys"], **options)
         case "scan":
             return await scan(bucket, step)
+        case "query":
+            return await query(bucket, step)
         case "watch" | "page":
             return await watch(bucket, step)
     return {}

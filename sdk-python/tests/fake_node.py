@@ -41,6 +41,9 @@ class FakeNode:
         self.pings = 0
         self.routing: str | None = None  # This is what the last stream has announced.
         self.level = 3
+        self.separator = b""  # This is that of the bucket "default".
+        self.queries: list[pb.QueryRequest] = []
+        self.pages: list[pb.QueryResponse | str] = []  # Queries get these pages or reasons in turn, and then an unknown method.
         self.types: dict[str, int] = {}  # The node has these buckets beside "default" and "other".
         self.before_answer: Callable[[Any], object] = lambda outcome: None
 
@@ -52,7 +55,11 @@ class FakeNode:
 
         pipeline = grpc.stream_stream_rpc_method_handler(self._pipeline, pb.PipelineRequest.FromString, serialize)
         services = {
-            "quorate.kv.v1.KvService": {"Pipeline": pipeline, "Scan": unary(self._scan, pb.ScanRequest)},
+            "quorate.kv.v1.KvService": {
+                "Pipeline": pipeline,
+                "Scan": unary(self._scan, pb.ScanRequest),
+                "Query": unary(self._query, pb.QueryRequest),
+            },
             "quorate.kv.v1.TopologyService": {"GetTopology": unary(self._topology, pb.GetTopologyRequest)},
         }
         handlers = [grpc.method_handlers_generic_handler(name, methods) for name, methods in services.items()]
@@ -76,7 +83,7 @@ class FakeNode:
     def _topology(self, *_: object) -> pb.GetTopologyResponse:
         topology = pb.Topology(cluster_id="fake", epoch=1, level=self.level, hash_seed=HASH_SEED, owners=[0], row_width=1)
         topology.nodes.add(client_address=self.address, datacenter="dc1")
-        topology.buckets.add(name="default", id=1, n=1)
+        topology.buckets.add(name="default", id=1, n=1, separator=self.separator)
         topology.buckets.add(name="other", id=2, n=1)
         for name, bucket_type in self.types.items():
             topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=1, type=bucket_type)
@@ -88,6 +95,16 @@ class FakeNode:
         for place, key in [pair for pair in keys if pair[0] > request.page_token][: request.page_size or None]:
             page.entries.add(key=key, siblings=self.siblings[key])
             page.next_page_token = place
+        return page
+
+    def _query(self, request: pb.QueryRequest, context: grpc.ServicerContext) -> pb.QueryResponse:
+        self.queries.append(request)
+        if not self.pages:
+            context.abort(grpc.StatusCode.UNIMPLEMENTED, "Method not found")
+        page = self.pages.pop(0)
+        if isinstance(page, str):
+            context.set_trailing_metadata([("grpc-status-details-bin", refusal(page).SerializeToString())])
+            context.abort(grpc.StatusCode.INTERNAL, "refused")
         return page
 
     def _pipeline(self, batches: Iterator[pb.PipelineRequest], context: grpc.ServicerContext) -> Iterator[pb.PipelineResponse]:

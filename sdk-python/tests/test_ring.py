@@ -2,7 +2,7 @@ import csv
 import unittest
 from pathlib import Path
 
-from quorate._hash import key_hash, slot
+from quorate._hash import group_of, key_hash, slot
 
 
 class HashTest(unittest.TestCase):
@@ -12,6 +12,7 @@ class HashTest(unittest.TestCase):
         for row in rows:
             kind, text = row["key"].split(":")
             key = bytes.fromhex(text) if kind == "hex" else bytes(i % 256 for i in range(int(text)))
-            slots = [slot(bytes.fromhex(row["seed"]), int(row["bucket_id"]), key, log2) for log2 in (10, 16)]
+            seed, bucket_id, separator = bytes.fromhex(row["seed"]), int(row["bucket_id"]), bytes.fromhex(row["separator"])
+            slots = [slot(seed, bucket_id, group_of(key, separator), log2) for log2 in (10, 16)]
             self.assertEqual(slots, [int(row["slot_of_1024"]), int(row["slot_of_65536"])], row["note"])
-            self.assertEqual(key_hash(bytes.fromhex(row["seed"]), int(row["bucket_id"]), key).hex(), row["hash"], row["note"])
+            self.assertEqual(key_hash(seed, bucket_id, key, separator).hex(), row["hash"], row["note"])

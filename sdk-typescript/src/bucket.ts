@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
-import { type AnyCodec, counter, isMerged } from './codecs.js';
+import { type AnyCodec, bytes, type Codec, counter, isMerged, latest } from './codecs.js';
 import { decodeItems, encodeItems, encodeValue, oldestFirst, resolveValue } from './coding.js';
 import { DELETE, Deletion } from './deletion.js';
 import { LEASE, MEMBERS } from './demands.js';
@@ -10,6 +10,7 @@ import type { Lease, LeaseOptions } from './lease.js';
 import { acquire } from './operations/acquire.js';
 import { holderIn } from './operations/claim.js';
 import { forEachKey } from './operations/many.js';
+import { query } from './operations/query.js';
 import { Scan } from './operations/scan.js';
 import { Update } from './operations/update.js';
 import { watch } from './operations/watch.js';
@@ -17,9 +18,11 @@ import { write } from './operations/write.js';
 import {
   checkedLeaseOptions,
   checkedOptions,
+  checkedQueryOptions,
   checkedScanOptions,
   checkedWatchOptions,
   type Options,
+  type QueryOptions,
   type ScanOptions,
   warnOfWriteOptions,
   type WatchOptions,
@@ -30,6 +33,9 @@ import type { Session } from './session.js';
 import { Store } from './store.js';
 import { Versioned } from './versioned.js';
 import type { WatchPage } from './watch.js';
+
+/** Reads whatever a key holds. */
+const ANY_VALUE: Codec<Uint8Array> = { ...bytes, resolve: latest };
 
 /** A scan that keeps its place. After a `break` or an error, another loop over it continues with the next key. */
 export interface Cursor<T> extends AsyncIterable<Versioned<T>> {
@@ -273,10 +279,38 @@ export class Bucket<T, K extends Key = string> {
     await forEachKey(byKey.keys(), (key) => this.put(key, byKey.get(key) as T, checked));
   }
 
-  /** Deletes keys concurrently. If it rejects with a `ManyKeysError`, the other keys are deleted. */
+  /**
+   * Deletes keys concurrently. If it rejects with a `ManyKeysError`, the other keys are deleted.
+   *
+   * This is how the keys of a {@link query} are deleted. So in a bucket of siblings with a separator, a key whose delete
+   * does not report `overwrote` is read, and what it still holds is deleted too.
+   */
   async deleteMany(keys: Iterable<K>, options: Options = {}): Promise<void> {
     const checked = checkedOptions(options);
-    await forEachKey(keys, (key) => this.delete(key, checked));
+    await forEachKey(keys, (key) => this.deleteWholly(key, checked));
+  }
+
+  private async deleteWholly(key: K, options: Options): Promise<void> {
+    const { report } = await this.deleteWithResult(key, options);
+    const { ring } = this.store.session;
+    const plain = !options.context && !options.ifAbsent && !options.ifCurrent && !isMerged(this.codec);
+    if (plain && !report.overwrote && ring.hasSeparator(this.name) && ring.typeOf(this.name) === 'siblings') {
+      await new Update(this.store, this.scope(key, options), ANY_VALUE).run(() => DELETE);
+    }
+  }
+
+  /**
+   * Yields the keys of one partition key, ordered by the bytes of their sort keys. Pages are read as the loop needs
+   * them, with the retries of a get. A query is not a snapshot. The bucket needs a separator:
+   * `kvctl bucket create NAME --separator /`.
+   *
+   * @param prefix The partition key, the separator, and optionally the beginning of the sort key.
+   * @example
+   * for await (const { key, value } of messages.query('chat7/', { reverse: true, limit: 20 })) console.log(key, value);
+   */
+  async *query(prefix: K, options: QueryOptions<K> = {}): AsyncGenerator<Versioned<T>> {
+    const checked = checkedQueryOptions(options);
+    yield* query(this.store, this.scope(prefix, checked), this.codec, checked);
   }
 
   /**

@@ -34,6 +34,7 @@ import type { Node } from './transport/node.js';
 const MAX_REQUEST_BYTES = 2 << 20;
 const TYPES_LEVEL = 6;
 const CHANGES_LEVEL = 7;
+const QUERY_LEVEL = 8;
 
 /** What a call needs from its client. */
 export interface CallHost {
@@ -106,7 +107,8 @@ export class Call<R extends Request> {
     const { host, scope } = this;
     this.checkSize();
     // A client whose calls are all refused for the level would never hear of an upgrade, so it asks again.
-    if ((!host.ring.epoch && this.request.kind !== 'topology') || this.lacksTypes() || this.lacksChanges()) {
+    const lacksLevel = this.lacksTypes() || this.lacksChanges() || this.lacksQueries();
+    if ((!host.ring.epoch && this.request.kind !== 'topology') || lacksLevel || this.queriesNewBucket()) {
       await host.discover(scope).catch((error: QuorateError) => this.fail(error));
     }
     this.checkLevel();
@@ -143,6 +145,15 @@ export class Call<R extends Request> {
     return this.request.kind === 'changes' && this.host.ring.level < CHANGES_LEVEL;
   }
 
+  private lacksQueries(): boolean {
+    return this.request.kind === 'query' && this.host.ring.level < QUERY_LEVEL;
+  }
+
+  /** If the ring shows no separator, the bucket was probably created since. */
+  private queriesNewBucket(): boolean {
+    return this.request.kind === 'query' && !this.host.ring.hasSeparator(this.scope.bucket);
+  }
+
   /** Refuses the calls and options that older nodes do not know. */
   private checkLevel(): void {
     const { options } = this.scope;
@@ -152,6 +163,10 @@ export class Call<R extends Request> {
     }
     if (this.lacksChanges()) {
       const message = `watches need cluster level ${CHANGES_LEVEL}; run 'kvctl cluster upgrade'`;
+      this.fail(new QuorateError('NOT_BUILT', message));
+    }
+    if (this.lacksQueries()) {
+      const message = `queries need cluster level ${QUERY_LEVEL}; run 'kvctl cluster upgrade'`;
       this.fail(new QuorateError('NOT_BUILT', message));
     }
     if (this.host.ring.level < 3 && (options.ttl || options.touch || options.ifCurrent)) {
@@ -279,8 +294,9 @@ export class Call<R extends Request> {
     const { ring } = this.host;
     // The same address has a new connection, which a load balancer may have led to a healthy node.
     if (stranded && !node.ailing) return node;
+    const isQuickRead = this.request.kind === 'get' || this.request.kind === 'query';
     // A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
-    if (!this.hedged && waitedMillis > PATIENCE_MILLIS && this.request.kind === 'get') return this.route.choose(ring);
+    if (!this.hedged && waitedMillis > PATIENCE_MILLIS && isQuickRead) return this.route.choose(ring);
     return this.route.betterThan(node, ring);
   }
 

@@ -9,18 +9,33 @@ const V3 = 6;
 const INITIAL_STATE = [0x70736575, 0x736f6d65, 0x6e646f6d, 0x646f7261, 0x6e657261, 0x6c796765, 0x79746573, 0x74656462];
 const digest = Buffer.alloc(16);
 
+/** What the hash takes from a bucket. */
+export interface HashedBucket {
+  readonly id: number;
+  /** The byte that ends the partition key of each key, or none. */
+  readonly separator: Uint8Array;
+}
+
 /** Returns the slot of a key. It is the first bits of the hash, so the second half is not computed. */
-export function slot(seed: Buffer, bucketId: number, key: Uint8Array, log2Slots: number): number {
-  hashFirstHalf(seed, bucketId, key);
+export function slot(seed: Buffer, bucket: HashedBucket, key: Uint8Array, log2Slots: number): number {
+  hashFirstHalf(seed, bucket.id, groupOf(bucket, key));
   return Math.floor(digest.readUInt32BE() / 2 ** (32 - log2Slots));
 }
 
-/** Returns all 16 bytes of the hash, by which scans are ordered. */
-export function keyHash(seed: Buffer, bucketId: number, key: Uint8Array): Buffer {
-  hashFirstHalf(seed, bucketId, key);
+/** Returns all 16 bytes of the hash, by which scans are ordered. Keys with one partition key share the first four. */
+export function keyHash(seed: Buffer, bucket: HashedBucket, key: Uint8Array): Buffer {
+  hashFirstHalf(seed, bucket.id, key);
   state[V1]! ^= 0xdd;
   finalize(8);
-  return Buffer.from(digest);
+  const hash = Buffer.from(digest);
+  if (bucket.separator.length > 0) hash.writeUInt32BE(slot(seed, bucket, key, 32));
+  return hash;
+}
+
+/** Returns the key up to and including its first separator. Without a separator, that is the whole key. */
+function groupOf({ separator }: HashedBucket, key: Uint8Array): Uint8Array {
+  const end = separator.length > 0 ? key.indexOf(separator[0]!) + 1 : 0;
+  return end > 0 ? key.subarray(0, end) : key;
 }
 
 function hashFirstHalf(seed: Buffer, bucketId: number, key: Uint8Array): void {

@@ -7,7 +7,7 @@ export { LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError } from './e
 export type { Key } from './key.js';
 export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';
-export type { Options, ScanOptions, WatchOptions } from './options.js';
+export type { Options, QueryOptions, ScanOptions, WatchOptions } from './options.js';
 export type { Reason } from './reasons.js';
 export type { IncrementResult, Report, WriteResult } from './results.js';
 export type { Settings } from './settings.js';

@@ -2,9 +2,12 @@ import { inspect } from 'node:util';
 import type { QuorateError } from './errors.js';
 import { isThenable } from './values.js';
 
-/** A read or write that has ended. An update appears as its get and its put. Pages are not reported. */
+/**
+ * A read or write that has ended. An update appears as its get and its put, and a query as its pages, with the prefix
+ * as their key. The pages of scans and watches are not reported.
+ */
 export interface CallEvent {
-  readonly operation: 'get' | 'put' | 'delete' | 'increment' | 'update_set';
+  readonly operation: 'get' | 'put' | 'delete' | 'increment' | 'update_set' | 'query';
   readonly bucket: string;
   /** The key as text, in which bytes that are not UTF-8 appear as U+FFFD. */
   readonly key: string;

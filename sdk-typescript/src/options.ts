@@ -1,5 +1,6 @@
 import { types } from 'node:util';
 import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
+import type { Key } from './key.js';
 import type { LeaseOptions } from './lease.js';
 import { warnOnce } from './warnings.js';
 
@@ -13,7 +14,7 @@ export interface Options {
   w?: number;
   /** With "strict", only the key's owners count towards a quorum. With "sloppy", fallback nodes count too. */
   mode?: 'strict' | 'sloppy';
-  /** Makes a read extend the key's expiry to this many milliseconds from now. Writes and scans refuse it. */
+  /** Makes a read extend the key's expiry to this many milliseconds from now. Writes, scans and queries refuse it. */
   touch?: number;
   /** The milliseconds that the call may take, including its retries. Each of many keys or pages gets that time. */
   timeout?: number;
@@ -46,6 +47,24 @@ export interface ScanOptions extends Options {
   resumeAfter?: string;
 }
 
+/** The options of a query. `start`, `end` and `after` are whole keys, which begin with the prefix and need not exist. */
+export interface QueryOptions<K extends Key = string> extends Options {
+  /** The lowest key of the range, which is included. It is the lowest with `reverse` too. */
+  start?: K;
+  /** The first key above the range, which is not included. */
+  end?: K;
+  /** Continues behind this key in the query's direction, such as the last key of an earlier query. */
+  after?: K;
+  /** Begins with the highest key. */
+  reverse?: boolean;
+  /** The most keys that the query yields, over all its pages. */
+  limit?: number;
+  /** Leaves out the values. Asking an entry for its value then throws. */
+  keysOnly?: boolean;
+  /** The most keys that one request fetches. The default and the maximum are 1000. */
+  pageSize?: number;
+}
+
 /** Which keys a watch follows, and where it begins. */
 export interface WatchOptions {
   /** Delivers the present keys first. It has no effect on a watch that continues at a `cursor`. */
@@ -76,6 +95,12 @@ const OPTIONS: Vocabulary = {
   isMistake: (name) => OF_OTHER_STORES.test(name) || SPELL_CHECKED.some((known) => resembles(name, known)),
 };
 const SCAN_OPTIONS: Vocabulary = { ...OPTIONS, names: [...OPTIONS.names, 'keysOnly', 'pageSize', 'resumeAfter'] };
+/** A bound that was ignored would widen the range, and the program may delete what it finds. */
+const QUERY_OPTIONS: Vocabulary = {
+  noun: 'option',
+  names: [...OPTIONS.names, 'start', 'end', 'after', 'reverse', 'limit', 'keysOnly', 'pageSize'],
+  isMistake: () => true,
+};
 const WATCH_OPTIONS: Vocabulary = {
   noun: 'option',
   names: ['existing', 'cursor', 'part', 'timeout', 'signal'],
@@ -117,6 +142,19 @@ export function checkedScanOptions(given: ScanOptions): ScanOptions {
     keysOnly: flag('keysOnly', given.keysOnly),
     pageSize: count('pageSize', given.pageSize),
     resumeAfter: given.resumeAfter ?? undefined,
+  };
+}
+
+export function checkedQueryOptions(given: QueryOptions<Key>): QueryOptions<Key> {
+  return {
+    ...checkedOptions(given, QUERY_OPTIONS),
+    start: given.start ?? undefined,
+    end: given.end ?? undefined,
+    after: given.after ?? undefined,
+    reverse: flag('reverse', given.reverse),
+    limit: count('limit', given.limit),
+    keysOnly: flag('keysOnly', given.keysOnly),
+    pageSize: count('pageSize', given.pageSize),
   };
 }
 

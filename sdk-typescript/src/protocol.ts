@@ -18,8 +18,11 @@ export type MutationRequest =
 /** These requests travel in batches on a node's Pipeline stream. */
 export type KeyRequest = { readonly kind: 'get'; readonly message: kv.GetRequest } | WriteRequest | MutationRequest;
 
+/** A listener hears of these requests. */
+export type ReportedRequest = KeyRequest | { readonly kind: 'query'; readonly message: kv.QueryRequest };
+
 export type Request =
-  | KeyRequest
+  | ReportedRequest
   | { readonly kind: 'scan'; readonly message: kv.ScanRequest }
   | { readonly kind: 'changes'; readonly message: kv.ChangesRequest }
   | { readonly kind: 'topology'; readonly message: GetTopologyRequest };
@@ -30,6 +33,7 @@ export type ResponseTo<R extends Request> = {
   delete: kv.DeleteResponse;
   increment: kv.IncrementResponse;
   update_set: kv.UpdateSetResponse;
+  query: kv.QueryResponse;
   scan: kv.ScanResponse;
   changes: kv.ChangesResponse;
   topology: GetTopologyResponse;
@@ -81,6 +85,11 @@ export function payloadBytes({ kind, message }: Request): number {
       );
       return message.bucket.length + message.key.length + itemBytes;
     }
+    case 'query':
+      return [message.bucket, message.prefix, message.start, message.end, message.after].reduce(
+        (sum, field) => sum + field.length,
+        0,
+      );
     case 'scan':
       return message.bucket.length + message.prefix.length + message.pageToken.length;
     case 'changes':

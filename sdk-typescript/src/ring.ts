@@ -1,6 +1,6 @@
 import type { Topology, Topology_Bucket } from './generated/quorate/kv/v1/topology_service.js';
 import { BucketType as WireType } from './generated/quorate/kv/v1/types.js';
-import { slot } from './hash.js';
+import { type HashedBucket, slot } from './hash.js';
 import type { Node } from './transport/node.js';
 
 export type BucketType = 'siblings' | 'latest' | 'linearizable' | 'counter' | 'set';
@@ -59,8 +59,12 @@ export class Ring {
     return this.epoch > 0n && !this.members.has(node);
   }
 
-  bucketId(name: string): number | undefined {
-    return this.buckets.get(name)?.id;
+  bucket(name: string): HashedBucket | undefined {
+    return this.buckets.get(name);
+  }
+
+  hasSeparator(name: string): boolean {
+    return Boolean(this.buckets.get(name)?.separator.length);
   }
 
   typeOf(name: string): BucketType | undefined {
@@ -73,7 +77,7 @@ export class Ring {
     const bucket = this.buckets.get(bucketName);
     if (!bucket) return [];
     const { log2Slots, rowWidth } = this.topology;
-    const rowStart = slot(this.hashSeed, bucket.id, key, log2Slots) * rowWidth;
+    const rowStart = slot(this.hashSeed, bucket, key, log2Slots) * rowWidth;
     // No list is longer than a row, so its end identifies it.
     const end = rowStart + bucket.n;
     let list = this.lists.get(end);

@@ -4,7 +4,7 @@ import type { Options } from './options.js';
 /** What the requests of one method call share. The read and the write of an update have the same scope, for example. */
 export interface Scope {
   readonly bucket: string;
-  /** The key as errors show it. For a scan, this is the prefix. */
+  /** The key as errors show it. For a scan or a query, this is the prefix. */
   readonly key: string;
   readonly keyBytes: Buffer;
   /** A time on the clock of `performance.now()`. */

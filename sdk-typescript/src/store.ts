@@ -7,6 +7,8 @@ import { expiryOfPut, lifetime, refuseTouch } from './expiry.js';
 import type {
   GetRequest,
   GetResponse,
+  QueryRequest,
+  QueryResponse,
   ReadOptions,
   ScanResponse,
   WriteOptions,
@@ -15,7 +17,14 @@ import { Consistency, Mode, Report, type Sibling } from './generated/quorate/kv/
 import type { Combination } from './group.js';
 import { notify } from './listener.js';
 import type { ScanOptions } from './options.js';
-import { EMPTY, type KeyRequest, type ResponseTo, toMillis, type WriteRequest } from './protocol.js';
+import {
+  EMPTY,
+  type KeyRequest,
+  type ReportedRequest,
+  type ResponseTo,
+  toMillis,
+  type WriteRequest,
+} from './protocol.js';
 import type { IncrementResult, WriteResult } from './results.js';
 import type { BucketType } from './ring.js';
 import type { Scope } from './scope.js';
@@ -146,6 +155,7 @@ export class Store implements SharedWriter {
       keysOnly,
       latestOnly: false,
       allBuckets: false,
+      knowsGroups: true,
       firstHash: EMPTY,
       lastHash: EMPTY,
     };
@@ -153,6 +163,12 @@ export class Store implements SharedWriter {
     const page = await call.run();
     if (fetchRing) await this.session.fetchRing(scope.deadline, signal, call.answeredBy);
     return page;
+  }
+
+  /** The prefix takes the place of a key, so the page comes from an owner of its group. */
+  queryPage(scope: Scope, page: Omit<QueryRequest, 'bucket' | 'prefix' | 'options'>): Promise<QueryResponse> {
+    const message = { ...page, bucket: scope.bucket, prefix: scope.keyBytes, options: this.quorum(scope) };
+    return this.send(scope, { kind: 'query', message });
   }
 
   /** Runs work in the key's lane. If its turn never comes, the listener hears of that as the given operation. */
@@ -243,11 +259,11 @@ export class Store implements SharedWriter {
     return { consistency: CONSISTENCIES[majority], mode: Mode.STRICT, blockingRepair: false };
   }
 
-  private send<R extends KeyRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {
+  private send<R extends ReportedRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {
     return this.run(scope, request.kind, new Call(this.session, scope, request, rules));
   }
 
-  private run<R extends KeyRequest>(scope: Scope, operation: R['kind'], call: Call<R>): Promise<ResponseTo<R>> {
+  private run<R extends ReportedRequest>(scope: Scope, operation: R['kind'], call: Call<R>): Promise<ResponseTo<R>> {
     if (!this.session.settings.listener) return call.run();
 
     const began = performance.now();
@@ -265,7 +281,7 @@ export class Store implements SharedWriter {
 
   private report(
     { bucket, key, keyBytes }: Scope,
-    operation: KeyRequest['kind'],
+    operation: ReportedRequest['kind'],
     { began, attempts, error }: { began: number; attempts: number; error?: QuorateError },
   ): void {
     const { listener } = this.session.settings;

@@ -27,7 +27,7 @@ export class Versioned<T> {
   private readonly keysOnly: boolean;
   /** The exact key. In `key`, bytes that are not UTF-8 appear as U+FFFD. */
   readonly keyBytes: Uint8Array;
-  /** What the read achieved. The entries of a scan have no report. */
+  /** What the read achieved. The entries of a scan or query have no report. */
   readonly report: Report | undefined;
   /** Grows with every write of a key in a linearizable bucket. It is undefined elsewhere, and for an absent key. */
   readonly version: bigint | undefined;
@@ -103,6 +103,7 @@ export class Versioned<T> {
   }
 
   private requireValues(): void {
-    if (this.keysOnly) throw invalidRequest('a scan with keysOnly has no values; omit it, or read the key', this.key);
+    if (this.keysOnly)
+      throw invalidRequest('a scan or query with keysOnly has no values; omit it, or read the key', this.key);
   }
 }

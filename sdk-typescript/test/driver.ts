@@ -20,6 +20,7 @@ import {
   set,
   type Settings,
   text,
+  type Versioned,
   type WatchOptions,
   type WatchPage,
   type WriteResult,
@@ -40,6 +41,10 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   prefix?: string;
   resume?: string;
   limit?: number;
+  start?: string;
+  end?: string;
+  after?: string;
+  reverse?: boolean;
   newLoop?: boolean;
   value: unknown;
   values: Record<string, unknown>;
@@ -123,15 +128,26 @@ async function update(step: Step, client: Client): Promise<object> {
 async function scan(step: Step): Promise<object> {
   const { prefix = '', keysOnly, pageSize, resume: resumeAfter } = step;
   const cursor = bucketOf(step).cursor(keyOf(step, prefix), { ...optionsOf(step), keysOnly, pageSize, resumeAfter });
+  return { ...(await list(step, cursor, step.limit)), position: cursor.position };
+}
+
+function query(step: Step): Promise<object> {
+  const { prefix = '', reverse, limit, keysOnly, pageSize } = step;
+  const [start, end, after] = [step.start, step.end, step.after].map((key) => key && keyOf(step, key));
+  const options = { ...optionsOf(step), start, end, after, reverse, limit, keysOnly, pageSize };
+  return list(step, bucketOf(step).query(keyOf(step, prefix), options));
+}
+
+async function list(step: Step, entries: AsyncIterable<Versioned<unknown>>, stopAfter?: number): Promise<object> {
   const keys: string[] = [];
-  const values: Record<string, unknown> | undefined = keysOnly ? undefined : {};
-  for await (const entry of cursor) {
+  const values: Record<string, unknown> | undefined = step.keysOnly ? undefined : {};
+  for await (const entry of entries) {
     const key = step.binaryKeys ? toHex(entry.keyBytes) : entry.key;
     keys.push(key);
     if (values) values[key] = entry.value;
-    if (keys.length === step.limit) break;
+    if (keys.length === stopAfter) break;
   }
-  return { keys, values, count: keys.length, position: cursor.position };
+  return { keys, values, count: keys.length };
 }
 
 async function watch(step: Step): Promise<object> {
@@ -229,6 +245,8 @@ async function perform(step: Step): Promise<object | void> {
     case 'watch':
     case 'page':
       return watch(step);
+    case 'query':
+      return query(step);
     case 'scan':
       return scan(step);
     default:

@@ -51,6 +51,9 @@ export class FakeNode extends EventEmitter {
   withholdsPages = false;
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
+  /** Queries get these pages in turn, and then the status of an unknown method. */
+  pages: { entries?: { key: Buffer }[]; resumeAfter?: Buffer }[] = [];
+  readonly queries: { after?: Buffer; limit: number }[] = [];
   /** A stream with this authorization header fails before its greeting. */
   refused: string | undefined;
   /** A stream with this authorization header gets no greeting. */
@@ -76,7 +79,7 @@ export class FakeNode extends EventEmitter {
     buckets: [
       { name: 'default', id: 0 },
       { name: 'other', id: 1 },
-    ] as { name: string; id: number; type?: string; n?: number }[],
+    ] as { name: string; id: number; type?: string; n?: number; separator?: Buffer }[],
   };
   readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
 
@@ -89,6 +92,11 @@ export class FakeNode extends EventEmitter {
     });
     server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
       pipeline: (stream: Stream) => this.serve(stream),
+      query: ({ request }: { request: FakeNode['queries'][number] }, answer: grpc.sendUnaryData<object>) => {
+        this.queries.push(request);
+        const page = this.pages.shift();
+        answer(page ? null : { code: grpc.status.UNIMPLEMENTED }, page);
+      },
       scan: (_: unknown, answer: grpc.sendUnaryData<object>) => {
         this.scans++;
         if (!this.withholdsPages) answer(null, { entries: this.keys.map((key) => ({ key })) });

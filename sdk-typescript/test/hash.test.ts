@@ -13,8 +13,9 @@ void test('keys are placed as in the vectors that all SDKs share', () => {
   const rows = readFileSync('../docs/hash-vectors.csv', 'utf8').trim().split('\n').slice(1);
   assert.ok(rows.length > 10);
   for (const row of rows) {
-    const [seed = '', bucketId, key = '', hash, of1024, of65536, note] = row.split(',');
-    const input = [Buffer.from(seed, 'hex'), Number(bucketId), keyOf(key)] as const;
+    const [seed = '', bucketId, key = '', hash, of1024, of65536, note, separator = ''] = row.split(',');
+    const bucket = { id: Number(bucketId), separator: Buffer.from(separator, 'hex') };
+    const input = [Buffer.from(seed, 'hex'), bucket, keyOf(key)] as const;
     assert.equal(slot(...input, 10), Number(of1024), note);
     assert.equal(slot(...input, 16), Number(of65536), note);
     assert.equal(keyHash(...input).toString('hex'), hash, note);

@@ -78,6 +78,11 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return clients[s.Client].nextPage(false)
 	case "scan":
 		return scan(ctx, s, bucket)
+	case "query":
+		return list(s, bucket.Query(ctx, s.parseKey(s.Prefix), quorate.QueryOptions{
+			Start: s.parseKey(s.Start), End: s.parseKey(s.End), After: s.parseKey(s.After),
+			Reverse: s.Reverse, Limit: s.Limit, KeysOnly: s.KeysOnly, PageSize: s.PageSize,
+		}), 0)
 	}
 	return nil, fmt.Errorf("unknown operation %q", s.Op)
 }
@@ -198,8 +203,17 @@ func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result,
 	if err != nil {
 		return nil, err
 	}
+	answer, err := list(s, scanner.All(ctx), s.Limit)
+	if err == nil {
+		answer["position"] = scanner.Position()
+	}
+	return answer, err
+}
+
+// list takes so many entries, or all if stopAfter is 0.
+func list[T any](s step, entries iter.Seq2[quorate.Versioned[T], error], stopAfter int) (result, error) {
 	keys, values := []string{}, map[string]T{}
-	for entry, err := range scanner.All(ctx) {
+	for entry, err := range entries {
 		if err != nil {
 			return nil, err
 		}
@@ -210,11 +224,11 @@ func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result,
 				return nil, err
 			}
 		}
-		if len(keys) == s.Limit {
+		if len(keys) == stopAfter {
 			break
 		}
 	}
-	answer := result{"keys": keys, "count": len(keys), "position": scanner.Position()}
+	answer := result{"keys": keys, "count": len(keys)}
 	if !s.KeysOnly {
 		answer["values"] = values
 	}

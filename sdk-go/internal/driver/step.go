@@ -48,6 +48,9 @@ type step struct {
 	KeysOnly        bool
 	PageSize, Limit int
 
+	Start, End, After string
+	Reverse           bool
+
 	Cursor   string
 	Existing bool
 	NewLoop  bool

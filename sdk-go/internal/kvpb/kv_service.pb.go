@@ -1332,6 +1332,7 @@ type ScanRequest struct {
 	PageSize      uint32                 `protobuf:"varint,8,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
 	PageToken     []byte                 `protobuf:"bytes,9,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	Options       *ReadOptions           `protobuf:"bytes,10,opt,name=options,proto3" json:"options,omitempty"`
+	KnowsGroups   bool                   `protobuf:"varint,11,opt,name=knows_groups,json=knowsGroups,proto3" json:"knows_groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1436,6 +1437,13 @@ func (x *ScanRequest) GetOptions() *ReadOptions {
 	return nil
 }
 
+func (x *ScanRequest) GetKnowsGroups() bool {
+	if x != nil {
+		return x.KnowsGroups
+	}
+	return false
+}
+
 type ScanResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entries       []*ScanResponse_Entry  `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
@@ -1488,6 +1496,166 @@ func (x *ScanResponse) GetNextPageToken() []byte {
 	return nil
 }
 
+type QueryRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Prefix        []byte                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Start         []byte                 `protobuf:"bytes,3,opt,name=start,proto3" json:"start,omitempty"`
+	End           []byte                 `protobuf:"bytes,4,opt,name=end,proto3" json:"end,omitempty"`
+	Reverse       bool                   `protobuf:"varint,5,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	After         []byte                 `protobuf:"bytes,6,opt,name=after,proto3" json:"after,omitempty"`
+	Limit         uint32                 `protobuf:"varint,7,opt,name=limit,proto3" json:"limit,omitempty"`
+	KeysOnly      bool                   `protobuf:"varint,8,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
+	Options       *ReadOptions           `protobuf:"bytes,9,opt,name=options,proto3" json:"options,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueryRequest) Reset() {
+	*x = QueryRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueryRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueryRequest) ProtoMessage() {}
+
+func (x *QueryRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueryRequest.ProtoReflect.Descriptor instead.
+func (*QueryRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *QueryRequest) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *QueryRequest) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *QueryRequest) GetStart() []byte {
+	if x != nil {
+		return x.Start
+	}
+	return nil
+}
+
+func (x *QueryRequest) GetEnd() []byte {
+	if x != nil {
+		return x.End
+	}
+	return nil
+}
+
+func (x *QueryRequest) GetReverse() bool {
+	if x != nil {
+		return x.Reverse
+	}
+	return false
+}
+
+func (x *QueryRequest) GetAfter() []byte {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
+func (x *QueryRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *QueryRequest) GetKeysOnly() bool {
+	if x != nil {
+		return x.KeysOnly
+	}
+	return false
+}
+
+func (x *QueryRequest) GetOptions() *ReadOptions {
+	if x != nil {
+		return x.Options
+	}
+	return nil
+}
+
+type QueryResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Entries       []*ScanResponse_Entry  `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	ResumeAfter   []byte                 `protobuf:"bytes,2,opt,name=resume_after,json=resumeAfter,proto3" json:"resume_after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueryResponse) Reset() {
+	*x = QueryResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueryResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueryResponse) ProtoMessage() {}
+
+func (x *QueryResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
+func (*QueryResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *QueryResponse) GetEntries() []*ScanResponse_Entry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *QueryResponse) GetResumeAfter() []byte {
+	if x != nil {
+		return x.ResumeAfter
+	}
+	return nil
+}
+
 type ChangesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
@@ -1502,7 +1670,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1514,7 +1682,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1527,7 +1695,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ChangesRequest) GetBucket() string {
@@ -1585,7 +1753,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1597,7 +1765,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1610,7 +1778,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ChangesResponse) GetEntries() []*ScanResponse_Entry {
@@ -1657,7 +1825,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1669,7 +1837,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1682,7 +1850,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *PipelineRequest) GetOperations() []*PipelineRequest_Operation {
@@ -1706,7 +1874,7 @@ type PipelineResponse struct {
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1718,7 +1886,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1731,7 +1899,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PipelineResponse) GetGreeting() *PipelineResponse_Greeting {
@@ -1791,7 +1959,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1803,7 +1971,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1903,7 +2071,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1915,7 +2083,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1984,7 +2152,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1996,7 +2164,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2009,7 +2177,7 @@ func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_Operation.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_Operation) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23, 0}
 }
 
 func (x *PipelineRequest_Operation) GetId() uint64 {
@@ -2127,7 +2295,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2139,7 +2307,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2152,7 +2320,7 @@ func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Greeting.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Greeting) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24, 0}
 }
 
 func (x *PipelineResponse_Greeting) GetNode() string {
@@ -2222,7 +2390,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2234,7 +2402,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2247,7 +2415,7 @@ func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Outcome.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Outcome) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22, 1}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24, 1}
 }
 
 func (x *PipelineResponse_Outcome) GetId() uint64 {
@@ -2479,7 +2647,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tincrement\x18\x05 \x01(\v2#.quorate.sdkgo.v1.IncrementResponseH\x00R\tincrement\x12D\n" +
 	"\n" +
 	"update_set\x18\x06 \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
-	"\aoutcome\"\xcd\x02\n" +
+	"\aoutcome\"\xf0\x02\n" +
 	"\vScanRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x1f\n" +
 	"\vall_buckets\x18\x02 \x01(\bR\n" +
@@ -2495,7 +2663,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
 	"page_token\x18\t \x01(\fR\tpageToken\x127\n" +
 	"\aoptions\x18\n" +
-	" \x01(\v2\x1d.quorate.sdkgo.v1.ReadOptionsR\aoptions\"\x95\x02\n" +
+	" \x01(\v2\x1d.quorate.sdkgo.v1.ReadOptionsR\aoptions\x12!\n" +
+	"\fknows_groups\x18\v \x01(\bR\vknowsGroups\"\x95\x02\n" +
 	"\fScanResponse\x12>\n" +
 	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\fR\rnextPageToken\x1a\x9c\x01\n" +
@@ -2504,7 +2673,20 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x125\n" +
 	"\bsiblings\x18\x03 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x12\x18\n" +
 	"\acontext\x18\x04 \x01(\fR\acontext\x12\x18\n" +
-	"\apartial\x18\x05 \x01(\bR\apartial\"\xc3\x01\n" +
+	"\apartial\x18\x05 \x01(\bR\apartial\"\x82\x02\n" +
+	"\fQueryRequest\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x14\n" +
+	"\x05start\x18\x03 \x01(\fR\x05start\x12\x10\n" +
+	"\x03end\x18\x04 \x01(\fR\x03end\x12\x18\n" +
+	"\areverse\x18\x05 \x01(\bR\areverse\x12\x14\n" +
+	"\x05after\x18\x06 \x01(\fR\x05after\x12\x14\n" +
+	"\x05limit\x18\a \x01(\rR\x05limit\x12\x1b\n" +
+	"\tkeys_only\x18\b \x01(\bR\bkeysOnly\x127\n" +
+	"\aoptions\x18\t \x01(\v2\x1d.quorate.sdkgo.v1.ReadOptionsR\aoptions\"r\n" +
+	"\rQueryResponse\x12>\n" +
+	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12!\n" +
+	"\fresume_after\x18\x02 \x01(\fR\vresumeAfter\"\xc3\x01\n" +
 	"\x0eChangesRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x16\n" +
@@ -2559,7 +2741,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
 	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
 	"\aoutcomeB\b\n" +
-	"\x06_share2\xaa\x06\n" +
+	"\x06_share2\xf4\x06\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
@@ -2571,7 +2753,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"MultiWrite\x12#.quorate.sdkgo.v1.MultiWriteRequest\x1a$.quorate.sdkgo.v1.MultiWriteResponse0\x01\x12U\n" +
 	"\bPipeline\x12!.quorate.sdkgo.v1.PipelineRequest\x1a\".quorate.sdkgo.v1.PipelineResponse(\x010\x01\x12E\n" +
 	"\x04Scan\x12\x1d.quorate.sdkgo.v1.ScanRequest\x1a\x1e.quorate.sdkgo.v1.ScanResponse\x12N\n" +
-	"\aChanges\x12 .quorate.sdkgo.v1.ChangesRequest\x1a!.quorate.sdkgo.v1.ChangesResponseB\x7f\n" +
+	"\aChanges\x12 .quorate.sdkgo.v1.ChangesRequest\x1a!.quorate.sdkgo.v1.ChangesResponse\x12H\n" +
+	"\x05Query\x12\x1e.quorate.sdkgo.v1.QueryRequest\x1a\x1f.quorate.sdkgo.v1.QueryResponseB\x7f\n" +
 	"\x17dev.quorate.proto.kv.v1B\x0eKvServiceProtoP\x01Z quorate.dev/sdk-go/internal/kvpb\xaa\x02\rQuorate.Kv.V1\xca\x02\rQuorate\\Kv\\V1\xea\x02\x0fQuorate::Kv::V1b\x06proto3"
 
 var (
@@ -2586,7 +2769,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*ReadOptions)(nil),               // 0: quorate.sdkgo.v1.ReadOptions
 	(*WriteOptions)(nil),              // 1: quorate.sdkgo.v1.WriteOptions
@@ -2607,107 +2790,113 @@ var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*MultiWriteResponse)(nil),        // 16: quorate.sdkgo.v1.MultiWriteResponse
 	(*ScanRequest)(nil),               // 17: quorate.sdkgo.v1.ScanRequest
 	(*ScanResponse)(nil),              // 18: quorate.sdkgo.v1.ScanResponse
-	(*ChangesRequest)(nil),            // 19: quorate.sdkgo.v1.ChangesRequest
-	(*ChangesResponse)(nil),           // 20: quorate.sdkgo.v1.ChangesResponse
-	(*PipelineRequest)(nil),           // 21: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),          // 22: quorate.sdkgo.v1.PipelineResponse
-	(*MultiWriteRequest_Write)(nil),   // 23: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),        // 24: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil), // 25: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil), // 26: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),  // 27: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(Consistency)(0),                  // 28: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                         // 29: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),       // 30: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),     // 31: google.protobuf.Timestamp
-	(*Sibling)(nil),                   // 32: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                    // 33: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),             // 34: google.rpc.Status
+	(*QueryRequest)(nil),              // 19: quorate.sdkgo.v1.QueryRequest
+	(*QueryResponse)(nil),             // 20: quorate.sdkgo.v1.QueryResponse
+	(*ChangesRequest)(nil),            // 21: quorate.sdkgo.v1.ChangesRequest
+	(*ChangesResponse)(nil),           // 22: quorate.sdkgo.v1.ChangesResponse
+	(*PipelineRequest)(nil),           // 23: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),          // 24: quorate.sdkgo.v1.PipelineResponse
+	(*MultiWriteRequest_Write)(nil),   // 25: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),        // 26: quorate.sdkgo.v1.ScanResponse.Entry
+	(*PipelineRequest_Operation)(nil), // 27: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil), // 28: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),  // 29: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(Consistency)(0),                  // 30: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                         // 31: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),       // 32: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),     // 33: google.protobuf.Timestamp
+	(*Sibling)(nil),                   // 34: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                    // 35: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),             // 36: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	28, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	29, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	28, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	29, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	30, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	30, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	31, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	30, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	31, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	32, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
 	2,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	31, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
-	31, // 7: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	33, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
+	33, // 7: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
 	0,  // 8: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	30, // 9: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	32, // 10: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	31, // 11: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
+	32, // 9: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	34, // 10: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 11: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 12: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	32, // 13: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 14: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	34, // 13: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	35, // 14: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 15: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	32, // 16: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 17: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	34, // 16: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	35, // 17: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 18: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	33, // 19: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
-	31, // 20: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
-	31, // 21: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
+	35, // 19: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	33, // 20: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
+	33, // 21: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 22: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	31, // 23: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
-	33, // 24: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	33, // 23: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
+	35, // 24: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	0,  // 25: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
 	4,  // 26: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	34, // 27: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	23, // 28: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	36, // 27: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	25, // 28: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
 	6,  // 29: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
 	8,  // 30: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	34, // 31: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	36, // 31: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
 	10, // 32: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
 	12, // 33: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
 	0,  // 34: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	24, // 35: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	30, // 36: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	24, // 37: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	25, // 38: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	26, // 39: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	27, // 40: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	5,  // 41: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 42: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 43: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 44: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	32, // 45: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	30, // 46: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	3,  // 47: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	5,  // 48: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 49: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 50: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 51: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	4,  // 52: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 53: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 54: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	34, // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	10, // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 57: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	3,  // 58: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	5,  // 59: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	7,  // 60: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 61: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	11, // 62: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	13, // 63: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	15, // 64: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	21, // 65: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	17, // 66: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	19, // 67: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	4,  // 68: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	6,  // 69: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	8,  // 70: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	10, // 71: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	12, // 72: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	14, // 73: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	16, // 74: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	22, // 75: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	18, // 76: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	20, // 77: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	68, // [68:78] is the sub-list for method output_type
-	58, // [58:68] is the sub-list for method input_type
-	58, // [58:58] is the sub-list for extension type_name
-	58, // [58:58] is the sub-list for extension extendee
-	0,  // [0:58] is the sub-list for field type_name
+	26, // 35: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	0,  // 36: quorate.sdkgo.v1.QueryRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	26, // 37: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	32, // 38: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	26, // 39: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	27, // 40: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	28, // 41: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	29, // 42: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	5,  // 43: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 44: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 45: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 46: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	34, // 47: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	32, // 48: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	3,  // 49: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	5,  // 50: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 51: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 52: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 53: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	4,  // 54: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	6,  // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	36, // 57: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	10, // 58: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 59: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	3,  // 60: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	5,  // 61: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	7,  // 62: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 63: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	11, // 64: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	13, // 65: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	15, // 66: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	23, // 67: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	17, // 68: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	21, // 69: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	19, // 70: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	4,  // 71: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	6,  // 72: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	8,  // 73: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	10, // 74: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	12, // 75: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	14, // 76: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	16, // 77: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	24, // 78: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	18, // 79: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	22, // 80: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	20, // 81: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	71, // [71:82] is the sub-list for method output_type
+	60, // [60:71] is the sub-list for method input_type
+	60, // [60:60] is the sub-list for extension type_name
+	60, // [60:60] is the sub-list for extension extendee
+	0,  // [0:60] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -2730,21 +2919,21 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*MultiWriteResponse_Increment)(nil),
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
 		(*MultiWriteRequest_Write_Increment)(nil),
 		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
 		(*PipelineRequest_Operation_Increment)(nil),
 		(*PipelineRequest_Operation_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
@@ -2758,7 +2947,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -412,6 +412,7 @@ type Topology_Bucket struct {
 	Type             BucketType             `protobuf:"varint,6,opt,name=type,proto3,enum=quorate.sdkgo.v1.BucketType" json:"type,omitempty"`
 	FirstVersion     uint64                 `protobuf:"varint,7,opt,name=first_version,json=firstVersion,proto3" json:"first_version,omitempty"`
 	ExpiresByDefault *bool                  `protobuf:"varint,8,opt,name=expires_by_default,json=expiresByDefault,proto3,oneof" json:"expires_by_default,omitempty"`
+	Separator        []byte                 `protobuf:"bytes,9,opt,name=separator,proto3" json:"separator,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -502,11 +503,18 @@ func (x *Topology_Bucket) GetExpiresByDefault() bool {
 	return false
 }
 
+func (x *Topology_Bucket) GetSeparator() []byte {
+	if x != nil {
+		return x.Separator
+	}
+	return nil
+}
+
 var File_quorate_sdkgo_v1_topology_service_proto protoreflect.FileDescriptor
 
 const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\n" +
-	"'quorate/sdkgo/v1/topology_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1cquorate/sdkgo/v1/types.proto\"\x97\x06\n" +
+	"'quorate/sdkgo/v1/topology_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1cquorate/sdkgo/v1/types.proto\"\xb5\x06\n" +
 	"\bTopology\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -529,7 +537,7 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\x04rack\x18\x05 \x01(\tR\x04rack\x12\x12\n" +
 	"\x04host\x18\x06 \x01(\tR\x04host\x12\x1c\n" +
 	"\treachable\x18\a \x01(\bR\treachable\x12\x16\n" +
-	"\x06weight\x18\b \x01(\x01R\x06weight\x1a\xf7\x01\n" +
+	"\x06weight\x18\b \x01(\x01R\x06weight\x1a\x95\x02\n" +
 	"\x06Bucket\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\rR\x02id\x12\f\n" +
@@ -538,7 +546,8 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\x01w\x18\x05 \x01(\rR\x01w\x120\n" +
 	"\x04type\x18\x06 \x01(\x0e2\x1c.quorate.sdkgo.v1.BucketTypeR\x04type\x12#\n" +
 	"\rfirst_version\x18\a \x01(\x04R\ffirstVersion\x121\n" +
-	"\x12expires_by_default\x18\b \x01(\bH\x00R\x10expiresByDefault\x88\x01\x01B\x15\n" +
+	"\x12expires_by_default\x18\b \x01(\bH\x00R\x10expiresByDefault\x88\x01\x01\x12\x1c\n" +
+	"\tseparator\x18\t \x01(\fR\tseparatorB\x15\n" +
 	"\x13_expires_by_default\"5\n" +
 	"\x12GetTopologyRequest\x12\x1f\n" +
 	"\vknown_epoch\x18\x01 \x01(\x04R\n" +

@@ -15,6 +15,7 @@ from ._errors import LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
 from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
+from ._query import AsyncQuery, Query
 from ._reasons import Reason
 from ._results import IncrementResult, Report, Versioned, WriteResult
 from ._scan import AsyncScan, Scan
@@ -33,6 +34,7 @@ __all__ = [
     "AsyncBucket",
     "AsyncClient",
     "AsyncLease",
+    "AsyncQuery",
     "AsyncScan",
     "AsyncWatch",
     "Bucket",
@@ -45,6 +47,7 @@ __all__ = [
     "LeaseLostError",
     "ManyKeysError",
     "Options",
+    "Query",
     "QuorateError",
     "Reason",
     "Report",

@@ -11,7 +11,7 @@ from . import _writes as writes
 from ._acquisition import acquire
 from ._call import Target
 from ._claim import Claim, holder_in
-from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
+from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode, latest
 from ._creation import create
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
@@ -29,6 +29,7 @@ from ._options import (
     warn_of_write_options,
 )
 from ._position import Position, parse_position
+from ._query import AsyncQuery, QueryPages
 from ._requests import check_mutation, get_call, increment_call, read_options, update_set_call
 from ._results import IncrementResult, Versioned, WriteResult, oldest_first, to_increment_result, to_report
 from ._ring import BucketType
@@ -39,6 +40,9 @@ from ._types import LEASE, MEMBERS, read_for, resolve_empty_context
 from ._update import DELETE, Change, Update
 from ._watch import AsyncWatch, Feed, Progress, hash_range
 from ._watch_position import WatchPosition, parse_cursor
+
+MAX_PAGE_SIZE = 1000
+_ANY_VALUE = Codec[bytes](bytes, bytes, resolve=latest)  # It reads whatever a key holds.
 
 
 class AsyncClient:
@@ -200,7 +204,7 @@ class AsyncBucket(Generic[T]):
 
     async def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
         """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
-        await for_each_key(keys, lambda key: self.delete(key, **options), {})
+        await for_each_key(keys, lambda key: self._delete_wholly(key, options), {})
 
     def scan(
         self,
@@ -213,16 +217,51 @@ class AsyncBucket(Generic[T]):
     ) -> AsyncScan[T]:
         """Lists the keys that begin with `prefix`: `async for entry in carts.scan("eu/")`."""
         target = self._read_target(prefix, options)
-        if "touch" in target.options or target.options.get("mode") == "sloppy":
-            raise target.error("REQUEST_INVALID", "a scan is always strict, and extends no expiry; omit mode and touch")
-        check_flag("keys_only", keys_only)
-        if page_size is not None:
-            check_count("page_size", page_size)
+        _check_listing("scan", target, keys_only, page_size)
         start = Position() if resume_after is None else parse_position(resume_after)
         request = pb.ScanRequest(
-            bucket=self._name, prefix=target.key, keys_only=bool(keys_only), page_size=page_size, options=read_options(target)
+            bucket=self._name,
+            prefix=target.key,
+            keys_only=bool(keys_only),
+            page_size=page_size,
+            options=read_options(target),
+            knows_groups=True,
         )
         return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options), start))
+
+    def query(
+        self,
+        prefix: Key,
+        *,
+        start: Key | None = None,
+        end: Key | None = None,
+        after: Key | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        keys_only: bool = False,
+        page_size: int | None = None,
+        **options: Unpack[Options],
+    ) -> AsyncQuery[T]:
+        """Lists the keys of one partition key in order: `async for entry in messages.query("chat7/", reverse=True, limit=20)`."""
+        target = self._read_target(prefix, options)
+        _check_listing("query", target, keys_only, page_size)
+        check_flag("reverse", reverse)
+        if limit is not None:
+            check_count("limit", limit)
+        if end is not None and not key_bytes(end):
+            raise target.error("REQUEST_INVALID", "end is empty, which nodes would take for no end; give a whole key, or omit it")
+        request = pb.QueryRequest(
+            bucket=self._name,
+            prefix=target.key,
+            start=None if start is None else key_bytes(start),
+            end=None if end is None else key_bytes(end),
+            after=None if after is None else key_bytes(after),
+            reverse=bool(reverse),
+            limit=page_size or MAX_PAGE_SIZE,
+            keys_only=bool(keys_only),
+            options=read_options(target),
+        )
+        return AsyncQuery(QueryPages(self._sessions, self._codec, request, lambda: self._target(target.key, options), limit))
 
     def watch(
         self,
@@ -241,6 +280,19 @@ class AsyncBucket(Generic[T]):
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
         return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
+
+    async def _delete_wholly(self, key: Key, options: Options) -> None:
+        """A plain delete can leave siblings. In a bucket with a separator, the key is then read, and deleted with that context."""
+        if (await self.delete(key, **options)).report.overwrote or isinstance(self._codec, Merged):
+            return
+        session = self._sessions.current()
+        ring = session.state.ring
+        if not ring.has_separator(self._name) or ring.types[self._name] is not BucketType.SIBLINGS:
+            return
+        target = self._write_target(key, options)
+        if writes.is_plain(target.options):
+            async with session.lane("delete", target):
+                await Update(session, target, _ANY_VALUE).run(lambda _: DELETE)
 
     async def _increment(self, key: Key, by: int, options: Options, *, needs_exact_expiry: bool) -> pb.IncrementResponse:
         check_amount(by)
@@ -289,3 +341,12 @@ class AsyncBucket(Generic[T]):
         if "touch" in target.options:
             raise target.error("REQUEST_INVALID", "touch is an option of reads; nothing was written; give a write a ttl")
         return target
+
+
+def _check_listing(name: str, target: Target, keys_only: bool, page_size: int | None) -> None:
+    """Checks the arguments that a scan and a query share."""
+    if "touch" in target.options or target.options.get("mode") == "sloppy":
+        raise target.error("REQUEST_INVALID", f"a {name} is always strict, and extends no expiry; omit mode and touch")
+    check_flag("keys_only", keys_only)
+    if page_size is not None:
+        check_count("page_size", page_size)

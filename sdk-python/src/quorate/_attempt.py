@@ -9,8 +9,8 @@ from google.protobuf.message import Message
 from ._errors import QuorateError
 from ._pulse import Pulse
 
-#: All but the last two are also the names of the fields in the messages of a pipeline.
-Operation = Literal["get", "put", "delete", "increment", "update_set", "scan", "changes", "topology"]
+#: All but the last four are also the names of the fields in the messages of a pipeline.
+Operation = Literal["get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology"]
 
 
 @dataclass(slots=True, eq=False)

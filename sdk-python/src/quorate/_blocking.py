@@ -12,6 +12,7 @@ from ._lease import Lease
 from ._listener import notify
 from ._many import K, distinct_keys
 from ._options import Options, Settings, checked_settings
+from ._query import Query
 from ._results import IncrementResult, Versioned, WriteResult
 from ._scan import Scan
 from ._update import Change
@@ -177,7 +178,13 @@ class Bucket(Generic[T]):
         background.run(self._bucket.put_many(values, **options))
 
     def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
-        """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
+        """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail.
+
+        In a bucket of siblings with a separator, a key whose delete does not report `overwrote` is read, and deleted once more.
+
+        Example:
+            messages.delete_many(entry.key for entry in messages.query("chat7/", keys_only=True))
+        """
         background.run(self._bucket.delete_many(distinct_keys(keys), **options))
 
     def scan(
@@ -199,6 +206,35 @@ class Bucket(Generic[T]):
                 print(entry.key, entry.value)
         """
         return self._bucket.scan(prefix, keys_only=keys_only, page_size=page_size, resume_after=resume_after, **options).blocking()
+
+    def query(
+        self,
+        prefix: Key,
+        *,
+        start: Key | None = None,
+        end: Key | None = None,
+        after: Key | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        keys_only: bool = False,
+        page_size: int | None = None,
+        **options: Unpack[Options],
+    ) -> Query[T]:
+        """Lists the keys of one partition key, ordered by the bytes of their sort keys. A query is no snapshot.
+
+        The bucket needs a separator: "kvctl bucket create NAME --separator /". `prefix` is the partition key, the separator, and
+        optionally the beginning of the sort key. `start` is the lowest key, and `end` the first key above the range, also with
+        `reverse`. `after` continues behind a key in the query's direction. All three are whole keys, and need not exist.
+
+        `limit` is the most keys in all. Pages are read as the loop needs them, and `page_size` lowers their limit of 1000 keys.
+
+        Example:
+            newest = list(messages.query("chat7/", reverse=True, limit=20))
+            older = messages.query("chat7/", reverse=True, limit=20, after=newest[-1].key)
+        """
+        return self._bucket.query(
+            prefix, start=start, end=end, after=after, reverse=reverse, limit=limit, keys_only=keys_only, page_size=page_size, **options
+        ).blocking()
 
     def watch(
         self,

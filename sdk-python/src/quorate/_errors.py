@@ -83,3 +83,11 @@ def from_transport(address: str, cause: Exception, default_reason: str) -> Quora
         with suppress(DecodeError):
             return from_status(address, pb.Status.FromString(cause.status))
     return QuorateError(default_reason, f"{address}: {str(cause) or type(cause).__name__}")
+
+
+def from_unary_call(address: str, cause: Exception) -> QuorateError:
+    """Translates the failure of a call at a node that has greeted, and so offers the service."""
+    if isinstance(cause, RpcError) and cause.unimplemented and not cause.status:
+        advice = "restart all nodes with the new release, then run 'kvctl cluster upgrade'"
+        return QuorateError("NOT_BUILT", f"{address} does not know this call, because it runs an earlier release; {advice}")
+    return from_transport(address, cause, "CONNECTION_LOST")

@@ -32,6 +32,7 @@ WINDOW_BYTES = 8 << 20
 _MESSAGE_PREFIX = struct.Struct(">?I")  # It says whether the message is compressed, and how long it is.
 _FRAME_HEADER_BYTES = 9
 _GOAWAY_FRAME = 7
+_UNIMPLEMENTED = b"12"
 _MAX_TIMEOUT_MILLIS = 99_999_999  # The header has room for eight digits.
 _MAX_CALLS = 1 << 29  # A connection has stream ids for twice as many calls.
 
@@ -41,9 +42,10 @@ Metadata = Sequence[tuple[str, str]]
 class RpcError(Exception):
     """A call has failed. `status` is the serialized google.rpc.Status, if the server has sent one."""
 
-    def __init__(self, message: str, status: bytes = b"") -> None:
+    def __init__(self, message: str, status: bytes = b"", *, unimplemented: bool = False) -> None:
         super().__init__(message)
         self.status = status
+        self.unimplemented = unimplemented
 
 
 @dataclass(eq=False)
@@ -288,4 +290,5 @@ def _error_of(headers: dict[bytes, bytes]) -> RpcError | None:
         return RpcError(f"the answer has the HTTP status {headers[b':status'].decode()}, and no gRPC status")
     message = unquote(headers.get(b"grpc-message", b"gRPC status " + code))
     # Senders may omit the padding, and the decoder ignores an excess of it.
-    return RpcError(message, base64.b64decode(headers.get(b"grpc-status-details-bin", b"") + b"=="))
+    status = base64.b64decode(headers.get(b"grpc-status-details-bin", b"") + b"==")
+    return RpcError(message, status, unimplemented=code == _UNIMPLEMENTED)

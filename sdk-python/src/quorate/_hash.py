@@ -5,18 +5,28 @@ import struct
 from collections.abc import Iterator
 
 _MASK = (1 << 64) - 1
+_GROUP_BYTES = 4
+
+
+def group_of(key: bytes, separator: bytes) -> bytes:
+    """Returns the key up to and including its first separator. Without a separator, that is the whole key."""
+    end = key.find(separator) + 1 if separator else 0
+    return key[:end] if end else key
 
 
 @functools.lru_cache(16384)  # Hashing in Python takes as long as all the rest of a get.
-def slot(seed: bytes, bucket_id: int, key: bytes, log2_slots: int) -> int:
-    """Returns the slot of a key, which is the first bits of its hash."""
-    first_half = next(_siphash(seed, bucket_id.to_bytes(4) + key))
+def slot(seed: bytes, bucket_id: int, group: bytes, log2_slots: int) -> int:
+    """Returns the slot of the keys for which `group_of` gives `group`. It is the first bits of their hashes."""
+    first_half = next(_siphash(seed, bucket_id.to_bytes(4) + group))
     return int.from_bytes(first_half) >> (64 - log2_slots)
 
 
-def key_hash(seed: bytes, bucket_id: int, key: bytes) -> bytes:
-    """Returns the 16 bytes by which scans order the keys."""
-    return b"".join(_siphash(seed, bucket_id.to_bytes(4) + key))
+def key_hash(seed: bytes, bucket_id: int, key: bytes, separator: bytes = b"") -> bytes:
+    """Returns the 16 bytes by which scans order the keys. Keys with one partition key share the first four."""
+    whole = b"".join(_siphash(seed, bucket_id.to_bytes(4) + key))
+    if not separator:
+        return whole
+    return slot(seed, bucket_id, group_of(key, separator), 8 * _GROUP_BYTES).to_bytes(_GROUP_BYTES) + whole[_GROUP_BYTES:]
 
 
 def _siphash(seed: bytes, message: bytes) -> Iterator[bytes]:

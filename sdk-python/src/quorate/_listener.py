@@ -14,9 +14,9 @@ class CallEvent:
     """A read or write that has ended, with all its retries. An update causes one event for its get and one for its put.
 
     Attributes:
-        operation: "get", "put", "delete", "increment" or "update_set".
+        operation: "get", "put", "delete", "increment", "update_set", or "query" for one page of a query.
         bucket: The name of the bucket.
-        key: The key. Bytes that are not UTF-8 are decoded with `surrogateescape`.
+        key: The key, or the prefix of a query. Bytes that are not UTF-8 are decoded with `surrogateescape`.
         started_at: When the call began, in the seconds of `time.time()`.
         duration: How many seconds it took.
         attempts: How often the client has tried a node.

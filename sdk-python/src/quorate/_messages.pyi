@@ -351,7 +351,7 @@ class MultiWriteResponse(_message.Message):
     def __init__(self, index: _Optional[int] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ...) -> None: ...
 
 class ScanRequest(_message.Message):
-    __slots__ = ("bucket", "all_buckets", "prefix", "keys_only", "latest_only", "first_hash", "last_hash", "page_size", "page_token", "options")
+    __slots__ = ("bucket", "all_buckets", "prefix", "keys_only", "latest_only", "first_hash", "last_hash", "page_size", "page_token", "options", "knows_groups")
     BUCKET_FIELD_NUMBER: _ClassVar[int]
     ALL_BUCKETS_FIELD_NUMBER: _ClassVar[int]
     PREFIX_FIELD_NUMBER: _ClassVar[int]
@@ -362,6 +362,7 @@ class ScanRequest(_message.Message):
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    KNOWS_GROUPS_FIELD_NUMBER: _ClassVar[int]
     bucket: str
     all_buckets: bool
     prefix: bytes
@@ -372,7 +373,8 @@ class ScanRequest(_message.Message):
     page_size: int
     page_token: bytes
     options: ReadOptions
-    def __init__(self, bucket: _Optional[str] = ..., all_buckets: _Optional[bool] = ..., prefix: _Optional[bytes] = ..., keys_only: _Optional[bool] = ..., latest_only: _Optional[bool] = ..., first_hash: _Optional[bytes] = ..., last_hash: _Optional[bytes] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., options: _Optional[_Union[ReadOptions, _Mapping]] = ...) -> None: ...
+    knows_groups: bool
+    def __init__(self, bucket: _Optional[str] = ..., all_buckets: _Optional[bool] = ..., prefix: _Optional[bytes] = ..., keys_only: _Optional[bool] = ..., latest_only: _Optional[bool] = ..., first_hash: _Optional[bytes] = ..., last_hash: _Optional[bytes] = ..., page_size: _Optional[int] = ..., page_token: _Optional[bytes] = ..., options: _Optional[_Union[ReadOptions, _Mapping]] = ..., knows_groups: _Optional[bool] = ...) -> None: ...
 
 class ScanResponse(_message.Message):
     __slots__ = ("entries", "next_page_token")
@@ -394,6 +396,36 @@ class ScanResponse(_message.Message):
     entries: _containers.RepeatedCompositeFieldContainer[ScanResponse.Entry]
     next_page_token: bytes
     def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ...) -> None: ...
+
+class QueryRequest(_message.Message):
+    __slots__ = ("bucket", "prefix", "start", "end", "reverse", "after", "limit", "keys_only", "options")
+    BUCKET_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    START_FIELD_NUMBER: _ClassVar[int]
+    END_FIELD_NUMBER: _ClassVar[int]
+    REVERSE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    KEYS_ONLY_FIELD_NUMBER: _ClassVar[int]
+    OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    bucket: str
+    prefix: bytes
+    start: bytes
+    end: bytes
+    reverse: bool
+    after: bytes
+    limit: int
+    keys_only: bool
+    options: ReadOptions
+    def __init__(self, bucket: _Optional[str] = ..., prefix: _Optional[bytes] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., reverse: _Optional[bool] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., keys_only: _Optional[bool] = ..., options: _Optional[_Union[ReadOptions, _Mapping]] = ...) -> None: ...
+
+class QueryResponse(_message.Message):
+    __slots__ = ("entries", "resume_after")
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    RESUME_AFTER_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedCompositeFieldContainer[ScanResponse.Entry]
+    resume_after: bytes
+    def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., resume_after: _Optional[bytes] = ...) -> None: ...
 
 class ChangesRequest(_message.Message):
     __slots__ = ("bucket", "prefix", "cursor", "wait", "first_hash", "last_hash")
@@ -547,7 +579,7 @@ class Topology(_message.Message):
         weight: float
         def __init__(self, id: _Optional[str] = ..., client_address: _Optional[str] = ..., admin_address: _Optional[str] = ..., datacenter: _Optional[str] = ..., rack: _Optional[str] = ..., host: _Optional[str] = ..., reachable: _Optional[bool] = ..., weight: _Optional[float] = ...) -> None: ...
     class Bucket(_message.Message):
-        __slots__ = ("name", "id", "n", "r", "w", "type", "first_version", "expires_by_default")
+        __slots__ = ("name", "id", "n", "r", "w", "type", "first_version", "expires_by_default", "separator")
         NAME_FIELD_NUMBER: _ClassVar[int]
         ID_FIELD_NUMBER: _ClassVar[int]
         N_FIELD_NUMBER: _ClassVar[int]
@@ -556,6 +588,7 @@ class Topology(_message.Message):
         TYPE_FIELD_NUMBER: _ClassVar[int]
         FIRST_VERSION_FIELD_NUMBER: _ClassVar[int]
         EXPIRES_BY_DEFAULT_FIELD_NUMBER: _ClassVar[int]
+        SEPARATOR_FIELD_NUMBER: _ClassVar[int]
         name: str
         id: int
         n: int
@@ -564,7 +597,8 @@ class Topology(_message.Message):
         type: BucketType
         first_version: int
         expires_by_default: bool
-        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., r: _Optional[int] = ..., w: _Optional[int] = ..., type: _Optional[_Union[BucketType, str]] = ..., first_version: _Optional[int] = ..., expires_by_default: _Optional[bool] = ...) -> None: ...
+        separator: bytes
+        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., r: _Optional[int] = ..., w: _Optional[int] = ..., type: _Optional[_Union[BucketType, str]] = ..., first_version: _Optional[int] = ..., expires_by_default: _Optional[bool] = ..., separator: _Optional[bytes] = ...) -> None: ...
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     LOG2_SLOTS_FIELD_NUMBER: _ClassVar[int]

@@ -14,7 +14,7 @@ from . import _messages as pb
 from ._attempt import Attempt, Operation
 from ._batch import encode_operation
 from ._credentials import Credentials
-from ._errors import QuorateError, from_status, from_transport
+from ._errors import QuorateError, from_status, from_transport, from_unary_call
 from ._order import FULL_SHARE
 from ._pulse import Pulse
 from ._tasks import Tasks
@@ -30,6 +30,7 @@ _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 # Without this, a node that limps would send the client away with refusals, as it does with clients that do not know shares.
 _ROUTES_BY_SHARE = ("quorate-routing", "share")
 _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
+    "query": ("/quorate.kv.v1.KvService/Query", pb.QueryResponse),
     "scan": ("/quorate.kv.v1.KvService/Scan", pb.ScanResponse),
     "changes": ("/quorate.kv.v1.KvService/Changes", pb.ChangesResponse),
     "topology": ("/quorate.kv.v1.TopologyService/GetTopology", pb.GetTopologyResponse),
@@ -227,7 +228,7 @@ class Pipeline:
         except TimeoutError:
             attempt.end(QuorateError("DEADLINE", f"{self._address} has not answered in time"))
         except (grpc.RpcError, DecodeError) as error:
-            attempt.end(from_transport(self._address, error, "CONNECTION_LOST"))
+            attempt.end(from_unary_call(self._address, error))
         except asyncio.CancelledError:
             attempt.end(QuorateError("CONNECTION_LOST", "the client has stopped"))
             raise

@@ -81,7 +81,7 @@ class Versioned(Generic[T]):
         key_bytes: The key as it is stored.
         context: A write with this context replaces exactly these siblings.
         partial: The key has more siblings than one answer can carry. An update merges all of them.
-        report: Which replicas have answered. The entries of a scan have None.
+        report: Which replicas have answered. The entries of a scan or query have None.
         version: In a linearizable bucket, a number that grows with every write of the key. It is 0 elsewhere, and for an absent key.
     """
 
@@ -143,7 +143,7 @@ class Versioned(Generic[T]):
 
 
 class KeyOnly(Versioned[T]):
-    """An entry of a scan with `keys_only`. Asking for its value fails, since None would mean that the key is absent."""
+    """An entry of a scan or query with `keys_only`. Asking for its value fails, since None would mean that the key is absent."""
 
     @property
     def found(self) -> bool:
@@ -162,7 +162,13 @@ class KeyOnly(Versioned[T]):
         raise self._not_read()
 
     def _not_read(self) -> QuorateError:
-        return QuorateError("REQUEST_INVALID", "a scan with keys_only reads no values; scan without it, or read this key", self.key)
+        return QuorateError("REQUEST_INVALID", "a scan or query with keys_only reads no values; omit it, or read this key", self.key)
+
+
+def to_entry(codec: Codec[T] | Merged[T], entry: "pb.ScanResponse.Entry", *, keys_only: bool) -> Versioned[T]:
+    if keys_only:
+        return KeyOnly(codec, key_text(entry.key), (), b"", partial=False)
+    return Versioned(codec, key_text(entry.key), entry.siblings, entry.context, entry.partial)
 
 
 def to_report(report: pb.Report) -> Report:

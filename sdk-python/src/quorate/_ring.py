@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from . import _messages as pb
-from ._hash import slot
+from ._hash import group_of, slot
 
 
 class BucketType(enum.StrEnum):
@@ -27,6 +27,7 @@ _TYPES = {
 class Placement(NamedTuple):
     bucket_id: int
     replicas: int
+    separator: bytes  #: This byte ends the partition key of each key. It is empty if the bucket has none.
 
 
 class Ring:
@@ -37,7 +38,7 @@ class Ring:
         self.epoch = topology.epoch
         self.level = topology.level
         self.hash_seed = topology.hash_seed
-        self.buckets = {bucket.name: Placement(bucket.id, bucket.n) for bucket in topology.buckets}
+        self.buckets = {bucket.name: Placement(bucket.id, bucket.n, bucket.separator) for bucket in topology.buckets}
         self.types = {bucket.name: _TYPES.get(bucket.type, BucketType.SIBLINGS) for bucket in topology.buckets}
         self.linearizable = {name for name, kind in self.types.items() if kind is BucketType.LINEARIZABLE}
 
@@ -52,10 +53,14 @@ class Ring:
         self._row_width = topology.row_width
         self._owners = [members[position] for position in topology.owners]
 
+    def has_separator(self, bucket: str) -> bool:
+        return bucket in self.buckets and bool(self.buckets[bucket].separator)
+
     def owners(self, bucket: str, key: bytes) -> list[str]:
         """Returns the addresses of a key's owners in preference order, or none if this ring does not know the bucket."""
         placement = self.buckets.get(bucket)
         if placement is None:
             return []
-        first = slot(self.hash_seed, placement.bucket_id, key, self._log2_slots) * self._row_width
+        group = group_of(key, placement.separator) if placement.separator else key
+        first = slot(self.hash_seed, placement.bucket_id, group, self._log2_slots) * self._row_width
         return self._owners[first : first + placement.replicas]

@@ -2,18 +2,17 @@
 
 import itertools
 from collections import deque
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import Callable
 from typing import Generic
 
-from . import _background as background
 from . import _messages as pb
 from ._call import Call, Target
 from ._codecs import Codec, Merged, T
 from ._hash import key_hash
-from ._keys import key_text
 from ._node import Node
+from ._paging import AsyncEntries, Entries
 from ._position import LastKey, Position, format_position
-from ._results import KeyOnly, Versioned
+from ._results import Versioned, to_entry
 from ._session import Session
 from ._sessions import Sessions
 
@@ -61,9 +60,7 @@ class Cursor(Generic[T]):
             return None
         entry = self._entries.popleft()
         self._last_given = entry.key
-        if self._request.keys_only:
-            return KeyOnly(self._codec, key_text(entry.key), (), b"", partial=False)
-        return Versioned(self._codec, key_text(entry.key), entry.siblings, entry.context, entry.partial)
+        return to_entry(self._codec, entry, keys_only=self._request.keys_only)
 
     def close(self) -> None:
         self._closed = True
@@ -77,17 +74,18 @@ class Cursor(Generic[T]):
             error = target.error("BUCKET_NOT_FOUND", f"the bucket {target.bucket!r} was created or dropped as its scan began; try again")
             error.retryable = True
             raise error
-        bucket_id = ring.buckets[target.bucket].bucket_id
+        bucket_id, _, separator = ring.buckets[target.bucket]
         if self._resumed_after and self._resumed_after.bucket_id != bucket_id:
             message = f"the position is for the bucket with id {self._resumed_after.bucket_id}, but {target.bucket!r} has id {bucket_id}"
             raise target.error("REQUEST_INVALID", f"{message}; scan without resume_after")
-        return lambda key: LastKey(bucket_id, key_hash(ring.hash_seed, bucket_id, key))
+        return lambda key: LastKey(bucket_id, key_hash(ring.hash_seed, bucket_id, key, separator))
 
 
-class Scan(Iterator[Versioned[T]]):
+class Scan(Entries[T]):
     """The entries of a scan, for one thread. After a QuorateError, iterating again continues where the scan has stopped."""
 
     def __init__(self, cursor: Cursor[T]) -> None:
+        super().__init__(cursor)
         self._cursor = cursor
 
     @property
@@ -95,39 +93,18 @@ class Scan(Iterator[Versioned[T]]):
         """The place after the last entry that was given. With it as `resume_after`, any client continues this scan."""
         return self._cursor.position
 
-    def __next__(self) -> Versioned[T]:
-        while self._cursor.needs_page:
-            background.run(self._cursor.read_page())
-        if entry := self._cursor.take():
-            return entry
-        raise StopIteration
 
-    def close(self) -> None:
-        """Ends the iteration. This is optional, since nodes keep no state for a scan."""
-        self._cursor.close()
-
-
-class AsyncScan(AsyncIterator[Versioned[T]]):
+class AsyncScan(AsyncEntries[T]):
     """A `Scan` for `async for`, in one task."""
 
     def __init__(self, cursor: Cursor[T]) -> None:
+        super().__init__(cursor)
         self._cursor = cursor
 
     @property
     def position(self) -> str:
         """The place after the last entry that was given. With it as `resume_after`, any client continues this scan."""
         return self._cursor.position
-
-    async def __anext__(self) -> Versioned[T]:
-        while self._cursor.needs_page:
-            await self._cursor.read_page()
-        if entry := self._cursor.take():
-            return entry
-        raise StopAsyncIteration
-
-    async def aclose(self) -> None:
-        """Ends the iteration. This is optional, since nodes keep no state for a scan."""
-        self._cursor.close()
 
     def blocking(self) -> Scan[T]:
         """Returns the same scan for code that cannot await."""

@@ -22,6 +22,7 @@ REFRESH_PAUSE_SECONDS = 0.25
 TYPES_LEVEL = 6
 CHANGES_LEVEL = 7
 EXACT_EXPIRY_LEVEL = 8
+QUERY_LEVEL = 8
 _LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
 
 
@@ -54,6 +55,10 @@ class Session:
                 await self._require_level(TYPES_LEVEL, "bucket types", target.deadline)
             elif call.operation == "changes":
                 await self._require_level(CHANGES_LEVEL, "watches", target.deadline)
+            elif call.operation == "query":
+                await self._require_level(QUERY_LEVEL, "queries", target.deadline)
+                if not self.state.ring.has_separator(target.bucket):
+                    await self.fetch_ring(target.deadline)  # The bucket was probably created since.
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)

@@ -13,8 +13,8 @@ MAX_STEP_SECONDS = 0.05  #: A tick that a blocked event loop has delayed adds at
 
 
 def is_overdue(attempt: Attempt, now: float) -> bool:
-    """Only a get can be overdue, since a page of a scan or a watch takes long at a healthy node too."""
-    return attempt.operation == "get" and now - attempt.since >= PATIENCE_SECONDS
+    """Only a get or a query can be overdue, since a page of a scan or a watch takes long at a healthy node too."""
+    return attempt.operation in ("get", "query") and now - attempt.since >= PATIENCE_SECONDS
 
 
 def _waits_from(attempt: Attempt) -> float:

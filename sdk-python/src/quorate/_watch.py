@@ -70,6 +70,7 @@ class Feed(Generic[T]):
             first_hash=self.first_hash,
             last_hash=self.last_hash,
             page_token=at.scan_token,
+            knows_groups=True,
             options=read_options(target),
         )
         call: Call[pb.ScanResponse] = Call("scan", request, target, PERSISTENT)

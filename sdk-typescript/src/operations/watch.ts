@@ -112,6 +112,7 @@ function readExisting(session: Session, scope: Scope, filters: Filters, pageToke
     keysOnly: false,
     latestOnly: false,
     allBuckets: false,
+    knowsGroups: true,
   };
   return new Call(session, scope, { kind: 'scan', message }, { persistent: true }).run();
 }

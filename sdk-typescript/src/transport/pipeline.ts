@@ -8,6 +8,8 @@ import {
   type PipelineResponse_Outcome,
   ChangesRequest,
   ChangesResponse,
+  QueryRequest,
+  QueryResponse,
   ScanRequest,
   ScanResponse,
 } from '../generated/quorate/kv/v1/kv_service.js';
@@ -16,10 +18,11 @@ import { FULL_SHARE } from '../order.js';
 import { type KeyRequest, type Response, serialize, toDuration } from '../protocol.js';
 import type { Attempt } from './attempt.js';
 import { Lag } from './lag.js';
-import { grpcError, statusError } from './status.js';
+import { grpcError, statusError, unaryError } from './status.js';
 
 const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
 const CHANGES = '/quorate.kv.v1.KvService/Changes';
+const QUERY = '/quorate.kv.v1.KvService/Query';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
@@ -91,6 +94,8 @@ export class Pipeline {
       const { request } = attempt;
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
+      } else if (request.kind === 'query') {
+        this.callUnary(attempt, QUERY, serialize(QueryRequest, request.message), QueryResponse);
       } else if (request.kind === 'changes') {
         this.callUnary(attempt, CHANGES, serialize(ChangesRequest, request.message), ChangesResponse);
       } else if (request.kind === 'topology') {
@@ -188,7 +193,7 @@ export class Pipeline {
       { deadline },
       (error, response) => {
         this.unaryCalls.delete(call);
-        attempt.end(response ?? grpcError(this.owner.address, error!, 'CONNECTION_LOST'));
+        attempt.end(response ?? unaryError(this.owner.address, error!));
         if (!response || this.closed) return;
         this.lag.heard();
         this.owner.onMessage(this, 0n);

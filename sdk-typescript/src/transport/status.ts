@@ -1,5 +1,5 @@
 // Translates the failures that nodes and gRPC report.
-import type { ServiceError } from '@grpc/grpc-js';
+import { type ServiceError, status as Code } from '@grpc/grpc-js';
 import { QuorateError } from '../errors.js';
 import { ErrorInfo, RetryInfo } from '../generated/google/rpc/error_details.js';
 import { Status } from '../generated/google/rpc/status.js';
@@ -21,4 +21,16 @@ export function grpcError(address: string, cause: Error & Partial<ServiceError>,
   const status = cause.metadata?.get('grpc-status-details-bin')[0];
   if (typeof status === 'object') return statusError(address, Status.decode(status));
   return new QuorateError(fallback, `${address}: ${cause.message}`);
+}
+
+/** Translates the failure of a call at a node that has greeted, and so offers the service. */
+export function unaryError(address: string, cause: ServiceError): QuorateError {
+  if (cause.code === Code.UNIMPLEMENTED && cause.metadata.get('grpc-status-details-bin').length === 0) {
+    const advice = "restart all nodes with the new release, then run 'kvctl cluster upgrade'";
+    return new QuorateError(
+      'NOT_BUILT',
+      `${address} does not know this call, because it runs an earlier release; ${advice}`,
+    );
+  }
+  return grpcError(address, cause, 'CONNECTION_LOST');
 }

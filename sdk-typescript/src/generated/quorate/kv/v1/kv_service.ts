@@ -120,6 +120,7 @@ export interface ScanRequest {
   pageSize: number;
   pageToken: Uint8Array;
   options?: ReadOptions | undefined;
+  knowsGroups: boolean;
 }
 
 export interface ScanResponse {
@@ -133,6 +134,23 @@ export interface ScanResponse_Entry {
   siblings: Sibling[];
   context: Uint8Array;
   partial: boolean;
+}
+
+export interface QueryRequest {
+  bucket: string;
+  prefix: Uint8Array;
+  start: Uint8Array;
+  end: Uint8Array;
+  reverse: boolean;
+  after: Uint8Array;
+  limit: number;
+  keysOnly: boolean;
+  options?: ReadOptions | undefined;
+}
+
+export interface QueryResponse {
+  entries: ScanResponse_Entry[];
+  resumeAfter: Uint8Array;
 }
 
 export interface ChangesRequest {
@@ -1383,6 +1401,7 @@ function createBaseScanRequest(): ScanRequest {
     pageSize: 0,
     pageToken: new Uint8Array(0),
     options: undefined,
+    knowsGroups: false,
   };
 }
 
@@ -1417,6 +1436,9 @@ export const ScanRequest: MessageFns<ScanRequest> = {
     }
     if (message.options !== undefined) {
       ReadOptions.encode(message.options, writer.uint32(82).fork()).join();
+    }
+    if (message.knowsGroups !== false) {
+      writer.uint32(88).bool(message.knowsGroups);
     }
     return writer;
   },
@@ -1512,6 +1534,14 @@ export const ScanRequest: MessageFns<ScanRequest> = {
             }
 
             message.options = ReadOptions.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.knowsGroups = reader.bool();
             continue;
           }
         }
@@ -1659,6 +1689,207 @@ export const ScanResponse_Entry: MessageFns<ScanResponse_Entry> = {
             }
 
             message.partial = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQueryRequest(): QueryRequest {
+  return {
+    bucket: "",
+    prefix: new Uint8Array(0),
+    start: new Uint8Array(0),
+    end: new Uint8Array(0),
+    reverse: false,
+    after: new Uint8Array(0),
+    limit: 0,
+    keysOnly: false,
+    options: undefined,
+  };
+}
+
+export const QueryRequest: MessageFns<QueryRequest> = {
+  encode(message: QueryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bucket !== "") {
+      writer.uint32(10).string(message.bucket);
+    }
+    if (message.prefix.length !== 0) {
+      writer.uint32(18).bytes(message.prefix);
+    }
+    if (message.start.length !== 0) {
+      writer.uint32(26).bytes(message.start);
+    }
+    if (message.end.length !== 0) {
+      writer.uint32(34).bytes(message.end);
+    }
+    if (message.reverse !== false) {
+      writer.uint32(40).bool(message.reverse);
+    }
+    if (message.after.length !== 0) {
+      writer.uint32(50).bytes(message.after);
+    }
+    if (message.limit !== 0) {
+      writer.uint32(56).uint32(message.limit);
+    }
+    if (message.keysOnly !== false) {
+      writer.uint32(64).bool(message.keysOnly);
+    }
+    if (message.options !== undefined) {
+      ReadOptions.encode(message.options, writer.uint32(74).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bucket = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.prefix = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.start = reader.bytes();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.end = reader.bytes();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.reverse = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.after = reader.bytes();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.limit = reader.uint32();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.keysOnly = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.options = ReadOptions.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQueryResponse(): QueryResponse {
+  return { entries: [], resumeAfter: new Uint8Array(0) };
+}
+
+export const QueryResponse: MessageFns<QueryResponse> = {
+  encode(message: QueryResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.entries) {
+      ScanResponse_Entry.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.resumeAfter.length !== 0) {
+      writer.uint32(18).bytes(message.resumeAfter);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.entries.push(ScanResponse_Entry.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.resumeAfter = reader.bytes();
             continue;
           }
         }

@@ -38,6 +38,7 @@ export interface Topology_Bucket {
   type: BucketType;
   firstVersion: bigint;
   expiresByDefault?: boolean | undefined;
+  separator: Uint8Array;
 }
 
 export interface GetTopologyRequest {
@@ -351,7 +352,17 @@ export const Topology_Node: MessageFns<Topology_Node> = {
 };
 
 function createBaseTopology_Bucket(): Topology_Bucket {
-  return { name: "", id: 0, n: 0, r: 0, w: 0, type: 0, firstVersion: 0n, expiresByDefault: undefined };
+  return {
+    name: "",
+    id: 0,
+    n: 0,
+    r: 0,
+    w: 0,
+    type: 0,
+    firstVersion: 0n,
+    expiresByDefault: undefined,
+    separator: new Uint8Array(0),
+  };
 }
 
 export const Topology_Bucket: MessageFns<Topology_Bucket> = {
@@ -382,6 +393,9 @@ export const Topology_Bucket: MessageFns<Topology_Bucket> = {
     }
     if (message.expiresByDefault !== undefined) {
       writer.uint32(64).bool(message.expiresByDefault);
+    }
+    if (message.separator.length !== 0) {
+      writer.uint32(74).bytes(message.separator);
     }
     return writer;
   },
@@ -461,6 +475,14 @@ export const Topology_Bucket: MessageFns<Topology_Bucket> = {
             }
 
             message.expiresByDefault = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.separator = reader.bytes();
             continue;
           }
         }

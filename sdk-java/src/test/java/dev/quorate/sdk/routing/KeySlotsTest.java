@@ -27,13 +27,14 @@ class KeySlotsTest {
     @Test
     void agreesWithThePublishedVectors() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("..", "docs", "hash-vectors.csv"));
-        assertThat(lines.get(0)).startsWith("seed,bucket_id,key,hash,slot_of_1024,slot_of_65536");
+        assertThat(lines.get(0)).isEqualTo("seed,bucket_id,key,hash,slot_of_1024,slot_of_65536,note,separator");
         assertThat(lines.size()).isGreaterThan(10);
         for (String line : lines.subList(1, lines.size())) {
-            String[] fields = line.split(",", 7);
+            String[] fields = line.split(",", -1);
+            int separator = fields[7].isEmpty() ? NO_SEPARATOR : Integer.parseInt(fields[7], 16);
             KeySlots slots = new KeySlots(HexFormat.of().parseHex(fields[0]));
 
-            long[] hash = slots.hash(Integer.parseUnsignedInt(fields[1]), NO_SEPARATOR, key(fields[2]));
+            long[] hash = slots.hash(Integer.parseUnsignedInt(fields[1]), separator, key(fields[2]));
 
             assertThat(HexFormat.of().toHexDigits(hash[0]) + HexFormat.of().toHexDigits(hash[1]))
                     .as(line)

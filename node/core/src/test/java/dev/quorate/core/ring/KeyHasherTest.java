@@ -16,21 +16,23 @@ import org.junit.jupiter.api.Test;
 class KeyHasherTest {
     private static final Path DOCS = Path.of("..", "..", "docs");
 
-    private record Vector(Bytes seed, int bucketId, String key, String hash, int slotOf1024, int slotOf65536) {
+    private record Vector(
+            Bytes seed, int bucketId, String key, String hash, int slotOf1024, int slotOf65536, Bytes separator) {
         static Vector parse(String line) {
             String[] fields = line.split(",", -1);
-            assertThat(fields).as(line).hasSize(7);
+            assertThat(fields).as(line).hasSize(8);
             return new Vector(
                     Bytes.owning(HexFormat.of().parseHex(fields[0])),
                     Integer.parseUnsignedInt(fields[1]),
                     fields[2],
                     fields[3],
                     Integer.parseInt(fields[4]),
-                    Integer.parseInt(fields[5]));
+                    Integer.parseInt(fields[5]),
+                    Bytes.owning(HexFormat.of().parseHex(fields[7])));
         }
 
         KeyHash computed() {
-            return new KeyHasher(seed).hash(new Key(bucketId, keyBytes()));
+            return new KeyHasher(seed).hash(new Key(bucketId, keyBytes()), separator);
         }
 
         private Bytes keyBytes() {

@@ -1,0 +1,79 @@
+package quorate
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+func withSeparator(topology *kvpb.Topology) {
+	topology.Level, topology.Buckets[0].Separator = queryLevel, []byte("/")
+}
+
+// queryNode has the keys a/1, a/2 and a/6. The page between them covers only deleted keys. It records the
+// after and the limit of each request.
+func queryNode(requests chan<- string) fakeNode {
+	pages := map[string]*kvpb.QueryResponse{
+		"":    {Entries: []*kvpb.ScanResponse_Entry{{Key: []byte("a/1")}, {Key: []byte("a/2")}}, ResumeAfter: []byte("a/2")},
+		"a/2": {ResumeAfter: []byte("a/5")},
+		"a/5": {Entries: []*kvpb.ScanResponse_Entry{{Key: []byte("a/6")}}, ResumeAfter: []byte("a/6")},
+	}
+	return fakeNode{describe: withSeparator, query: func(request *kvpb.QueryRequest) (*kvpb.QueryResponse, error) {
+		requests <- fmt.Sprintf("%s %d", request.GetAfter(), request.GetLimit())
+		if page, ok := pages[string(request.GetAfter())]; ok {
+			return page, nil
+		}
+		return nil, status.Error(codes.Unimplemented, "Method not found")
+	}}
+}
+
+func expectRequests(t *testing.T, requests <-chan string, want ...string) {
+	t.Helper()
+	var got []string
+	for len(requests) > 0 {
+		got = append(got, <-requests)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the requests %q, want %q", got, want)
+	}
+}
+
+func TestAQueryFetchesPagesAsNeededAndOnlyWhatItsLimitLeaves(t *testing.T) {
+	requests := make(chan string, 100)
+	heard := make(chan string, 100)
+	config := Config{Listener: func(_ context.Context, call CallInfo) { heard <- string(call.Operation) + " " + call.Key }}
+	query := queryNode(requests).start(t, config).Query(t.Context(), "a/", QueryOptions{Limit: 3, PageSize: 2})
+	for _, err := range query {
+		noError(t, err)
+		break
+	}
+	expectRequests(t, requests, " 2")
+	expectRequests(t, heard, "query a/")
+	expectKeys(t, query, []string{"a/1", "a/2", "a/6"})
+	expectRequests(t, requests, " 2", "a/2 1", "a/5 1")
+}
+
+func TestANodeThatDoesNotKnowQueriesIsNotAskedAgain(t *testing.T) {
+	requests := make(chan string, 100)
+	_, err := collectKeys(queryNode(requests).start(t, Config{}).Query(t.Context(), "a/", QueryOptions{After: "a/9"}))
+	expectRefusal(t, err, ReasonNotBuilt)
+	expectRequests(t, requests, "a/9 1000")
+}
+
+func TestAQueryWithInvalidOptionsSendsNothing(t *testing.T) {
+	requests := make(chan string, 100)
+	bucket := queryNode(requests).start(t, Config{})
+	for _, options := range []QueryOptions{{Limit: -1}, {PageSize: -1}} {
+		_, err := collectKeys(bucket.Query(t.Context(), "a/", options))
+		expectRefusal(t, err, ReasonRequestInvalid)
+	}
+	_, err := collectKeys(bucket.With(Options{Touch: 1e9}).Query(t.Context(), "a/", QueryOptions{}))
+	expectRefusal(t, err, ReasonRequestInvalid)
+	expectRequests(t, requests)
+}

@@ -1,0 +1,65 @@
+"""Reads the keys of one partition key in order, page by page."""
+
+import math
+from collections import deque
+from collections.abc import Callable
+from typing import Generic
+
+from . import _messages as pb
+from ._call import Call, Target
+from ._codecs import Codec, Merged, T
+from ._paging import AsyncEntries, Entries
+from ._results import Versioned, to_entry
+from ._sessions import Sessions
+
+
+class QueryPages(Generic[T]):
+    """Holds one page. If reading the next one fails, nothing changes, so the query can go on.
+
+    The limit of the request is the size of a page, and `limit` that of the whole query.
+    """
+
+    def __init__(
+        self, sessions: Sessions, codec: Codec[T] | Merged[T], request: pb.QueryRequest, new_target: Callable[[], Target], limit: int | None
+    ) -> None:
+        self._sessions = sessions
+        self._codec = codec
+        self._request = request
+        self._new_target = new_target
+        self._entries: deque[pb.ScanResponse.Entry] = deque()
+        self._wanted = limit or math.inf  # The limit leaves so many keys to later pages.
+        self._has_more = True
+
+    @property
+    def needs_page(self) -> bool:
+        return self._has_more and not self._entries
+
+    async def read_page(self) -> None:
+        self._request.limit = int(min(self._request.limit, self._wanted))
+        call: Call[pb.QueryResponse] = Call("query", self._request, self._new_target())
+        page = await self._sessions.current().run(call)
+        self._entries = deque(page.entries)
+        self._wanted -= len(page.entries)
+        self._request.after = page.resume_after
+        # A page that covers only deleted keys is empty, and is not the end.
+        self._has_more = bool(page.resume_after) and self._wanted > 0
+
+    def take(self) -> Versioned[T] | None:
+        """Returns the next entry of the page, if it has one."""
+        return to_entry(self._codec, self._entries.popleft(), keys_only=self._request.keys_only) if self._entries else None
+
+    def close(self) -> None:
+        self._entries.clear()
+        self._has_more = False
+
+
+class Query(Entries[T]):
+    """The entries of a query, for one thread. After a QuorateError, iterating again continues where the query has stopped."""
+
+
+class AsyncQuery(AsyncEntries[T]):
+    """A `Query` for `async for`, in one task."""
+
+    def blocking(self) -> Query[T]:
+        """Returns the same query for code that cannot await."""
+        return Query(self._pages)

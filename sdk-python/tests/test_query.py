@@ -1,0 +1,62 @@
+import unittest
+
+from fake_node import PATIENCE_SECONDS, FakeNode
+
+import quorate
+from quorate import _messages as pb
+
+
+def page(*keys: bytes, resume_after: bytes = b"") -> pb.QueryResponse:
+    response = pb.QueryResponse(resume_after=resume_after)
+    for key in keys:
+        response.entries.add(key=key, siblings=[pb.Sibling(value=b"value")])
+    return response
+
+
+class QueryTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.node = self.enterContext(FakeNode())
+        self.node.level, self.node.separator = 8, b"/"
+        self.heard: list[quorate.CallEvent] = []
+        self.client = self.enterContext(quorate.Client(self.node.address, timeout=PATIENCE_SECONDS, listener=self.heard.append))
+        self.bucket = self.client.bucket("default")
+
+    def test_pages_are_read_when_they_are_needed_and_ask_only_for_what_the_limit_leaves(self) -> None:
+        self.node.pages = [page(b"a/1", b"a/2", resume_after=b"a/2"), page(resume_after=b"a/5"), page(b"a/6", resume_after=b"a/6")]
+        query = self.bucket.query("a/", limit=3, page_size=2)
+        self.assertEqual(self.node.queries, [])
+        self.assertEqual([next(query).value, next(query).key, len(self.node.queries)], ["value", "a/2", 1])
+        self.assertEqual([entry.key for entry in query], ["a/6"])
+        self.assertEqual([(request.after, request.limit) for request in self.node.queries], [(b"", 2), (b"a/2", 1), (b"a/5", 1)])
+        self.assertEqual([(event.operation, event.key) for event in self.heard], [("query", "a/")] * 3)
+
+    def test_a_query_goes_on_after_an_error(self) -> None:
+        self.node.pages = [page(b"a/1", resume_after=b"a/1"), "INTERNAL", page(b"a/2")]
+        query = self.bucket.query("a/")
+        next(query)
+        self.assertRaisesRegex(quorate.QuorateError, "INTERNAL", next, query)
+        self.assertEqual([entry.key for entry in query], ["a/2"])
+        self.assertEqual(self.node.queries[-1].after, b"a/1")
+
+    def test_a_query_can_feed_delete_many_which_deletes_what_a_plain_delete_may_have_left(self) -> None:
+        def keep_a_sibling(_: object) -> None:
+            if len(self.node.writes) == 1:
+                self.node.hold(b"a/\xff", b"\xff")
+
+        self.node.pages = [page(b"a/\xff")]
+        self.node.before_answer = keep_a_sibling
+        self.bucket.delete_many(entry.key for entry in self.bucket.query("a/", keys_only=True))
+        self.assertEqual([(write.key, write.context) for write in self.node.writes], [(b"a/\xff", b""), (b"a/\xff", b"read")])
+
+    def test_wrong_arguments_are_refused_before_anything_is_sent(self) -> None:
+        self.assertRaisesRegex(ValueError, "limit must be from 1", self.bucket.query, "a/", limit=0)
+        self.assertRaisesRegex(TypeError, "reverse must be True or False", self.bucket.query, "a/", reverse="desc")
+        self.assertRaisesRegex(TypeError, "a key must be a string", self.bucket.query, "a/", after=0)
+        self.assertRaisesRegex(TypeError, "unknown option 'limt'", self.bucket.query, "a/", limt=1)
+        self.assertRaisesRegex(quorate.QuorateError, "end is empty", self.bucket.query, "a/", end="")
+        self.assertRaisesRegex(quorate.QuorateError, "a query is always strict", self.bucket.query, "a/", touch=60)
+
+    def test_a_node_that_does_not_know_the_call_is_not_asked_again(self) -> None:
+        self.assertRaisesRegex(quorate.QuorateError, "does not know this call", next, self.bucket.query("a/"))
+        self.assertEqual([event.error and event.error.reason for event in self.heard], ["NOT_BUILT"])
+        self.assertEqual(len(self.node.queries), 1)

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import type { CallEvent } from '../src/index.js';
+import { connected } from './fake-node.js';
+
+async function grouped(context: TestContext) {
+  const heard: CallEvent[] = [];
+  const { node, bucket, writes } = await connected(context, { listener: (event) => heard.push(event) });
+  node.topology = { ...node.topology, level: 8, buckets: [{ name: 'default', id: 0, separator: Buffer.from('/') }] };
+  return { node, bucket, writes, heard };
+}
+
+function page(keys: string[], resumeAfter: string) {
+  return { entries: keys.map((key) => ({ key: Buffer.from(key) })), resumeAfter: Buffer.from(resumeAfter) };
+}
+
+void test('a query reads pages when they are needed, and asks only for what its limit leaves', async (context) => {
+  const { node, bucket, heard } = await grouped(context);
+  node.pages = [page(['a/1', 'a/2'], 'a/2'), page([], 'a/5'), page(['a/6'], 'a/6')];
+  const seen: string[] = [];
+  for await (const { key } of bucket.query('a/', { limit: 3, pageSize: 2 })) seen.push(`${key} ${node.queries.length}`);
+
+  assert.deepEqual(seen, ['a/1 1', 'a/2 1', 'a/6 3']);
+  assert.deepEqual(
+    node.queries.map(({ after, limit }) => `${after?.toString() ?? ''} ${limit}`),
+    [' 2', 'a/2 1', 'a/5 1'],
+  );
+  assert.deepEqual(
+    heard.map(({ operation, key }) => `${operation} ${key}`),
+    Array(3).fill('query a/'),
+  );
+});
+
+void test('a query with a wrong or unknown option sends nothing', async (context) => {
+  const { node, bucket } = await grouped(context);
+  const first = (options: object) => bucket.query('a/', options).next();
+  await assert.rejects(first({ limit: 0 }), /limit must be an integer from 1/);
+  await assert.rejects(first({ until: 'a/5' }), /unknown option "until"/);
+  await assert.rejects(first({ after: 5 }), /a key must be a string/);
+  await assert.rejects(first({ end: '' }), /end is empty/);
+  await assert.rejects(first({ mode: 'sloppy' }), /queries are always strict/);
+  assert.deepEqual(node.queries, []);
+});
+
+void test('a node that does not know queries is not asked again', async (context) => {
+  const { node, bucket } = await grouped(context);
+  await assert.rejects(bucket.query('a/').next(), { reason: 'NOT_BUILT', message: /does not know this call/ });
+  assert.equal(node.queries.length, 1);
+});
+
+void test('deleteMany deletes what a plain delete has left, even if the codec cannot read it', async (context) => {
+  const { node, bucket, writes } = await grouped(context);
+  node.siblings = [{ value: Buffer.from('{') }, { value: Buffer.from('}') }];
+  await bucket.deleteMany(['a/1']);
+  assert.deepEqual(
+    writes.map((write) => write.context?.toString()),
+    [undefined, 'read'],
+  );
+});
