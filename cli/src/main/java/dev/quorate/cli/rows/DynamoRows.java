@@ -72,7 +72,8 @@ final class DynamoRows implements JsonLines.Mapping {
         List<ByteString> parts = new ArrayList<>();
         for (String name : options.keys) {
             JsonValue.Members part = required(origin, attributes, name);
-            if (!List.of("S", "N", "B").contains(part.names().get(0))) {
+            if (!List.of("S", "N", "B").contains(part.names().get(0))
+                    || part.values().get(0).kind() == JsonToken.NULL) {
                 throw new BadRowException("the key attribute '" + name + "' is no string, number or binary");
             }
             parts.add(parts.size() == options.keys.size() - 1 ? lastPart(origin, name, part) : bytes(part));

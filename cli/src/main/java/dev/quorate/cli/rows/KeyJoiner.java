@@ -18,7 +18,7 @@ final class KeyJoiner {
     /** DynamoDB's largest number has as many. */
     static final int MOST_DIGITS = 126;
 
-    private static final Pattern DIGITS = Pattern.compile("\\d+");
+    private static final Pattern DIGITS = Pattern.compile("(\\d+)(\\.0)?");
     private static final Pattern NUMBER = Pattern.compile("(-?)(\\d+)(\\.\\d+)?");
 
     private final FileOptions options;
@@ -92,13 +92,14 @@ final class KeyJoiner {
                                 + (first ? ", or add --hex-partition-key" : "")));
     }
 
-    /** Takes only digits, because 1.000 is one in some countries and a thousand in others. */
+    /** Takes digits, and the 7.0 of a column of floats. It refuses 1.000, which is one in some countries and a thousand in others. */
     private ByteString padded(String number) throws BadRowException {
-        if (!DIGITS.matcher(number).matches()) {
+        Matcher whole = DIGITS.matcher(number);
+        if (!whole.matches()) {
             throw new BadRowException("the sort key " + BadRowException.quote(number)
                     + " is not made of digits alone, so --sort-key-digits cannot keep its order");
         }
-        String significant = number.replaceFirst("^0+", "");
+        String significant = whole.group(1).replaceFirst("^0+", "");
         if (significant.length() > digits) {
             throw new BadRowException("the sort key " + BadRowException.quote(number) + " has " + significant.length()
                     + " digits, and --sort-key-digits is " + digits + "; empty the bucket, and import with more");

@@ -62,6 +62,11 @@ class SortKeysTest {
     }
 
     @Test
+    void nullIsNoKey() throws Exception {
+        read(item("'S':null", "'S':'1'")).fails(1, "no string, number or binary");
+    }
+
+    @Test
     void aPartitionKeyWithTheSeparatorNeedsHexadecimalDigits() throws Exception {
         String item = item("'B':'AP8j'", "'S':'1'");
 
@@ -74,7 +79,7 @@ class SortKeysTest {
         read("p,s,v\na,9,x\na,10,x\n").warns("--sort-key-digits");
         read("{'p':'a','s':9,'v':'x'}\n{'p':'a','s':10,'v':'x'}").warns("--sort-key-digits");
         assertThat(read("p,s,v\na,09,x\na,10,x\n").warnings).isEmpty();
-        read("p,s,v\na,9,x\na,0010,x\n", "--sort-key-digits=2").gives("a#09=x", "a#10=x");
+        read("p,s,v\na,9.0,x\na,0010,x\n", "--sort-key-digits=2").gives("a#09=x", "a#10=x");
         read("p,s,v\na,1.000,x\n", "--sort-key-digits=4").fails(2, "digits alone");
     }
 }
