@@ -183,6 +183,19 @@ class GroupCommandsTest {
     }
 
     @Test
+    void aBackupContinuesAlthoughItsFirstSeparatorCameMeanwhile() {
+        node.buckets.remove("chats");
+        node.deleteAllKeys();
+        node.pagesLeft = 0;
+        assertThat(kvctl("backup create backup --retries 0 --parallel 1").exitCode())
+                .isEqualTo(5);
+        kvctl("bucket create later --separator /");
+
+        assertThat(kvctl("backup create backup").err()).contains("continuing the backup");
+        assertThat(folder.resolve("backup/backup.json")).content().contains("quorate.backup.v4");
+    }
+
+    @Test
     void aBackupWithoutTheRightsOfAnAdminKeepsTheSeparator() {
         node.denies = true;
         kvctl("backup create backup --bucket chats");

@@ -55,6 +55,10 @@ record Backup(Path folder, Manifest manifest) {
                 : TYPED_FORMAT;
     }
 
+    static boolean isKnownFormat(String format) {
+        return List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT).contains(format);
+    }
+
     /** Reads the manifest only. */
     static Backup open(Path folder) {
         if (!Files.isDirectory(folder)) {
@@ -77,7 +81,7 @@ record Backup(Path folder, Manifest manifest) {
         } catch (IOException e) {
             throw damaged(DurableFiles.cause(e));
         }
-        if (!List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT).contains(manifest.getFormat())) {
+        if (!isKnownFormat(manifest.getFormat())) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " to "

@@ -105,8 +105,8 @@ final class UnfinishedBackup implements AutoCloseable {
                                 + "; nothing was written",
                         "continue it in the same way, or name a new folder");
             }
-            if (!begun.getClusterId().equals(fresh.getClusterId())
-                    || !begun.getFormat().equals(fresh.getFormat())) {
+            // A bucket that was created meanwhile may need another format, which the end of the backup sets.
+            if (!begun.getClusterId().equals(fresh.getClusterId()) || !Backup.isKnownFormat(begun.getFormat())) {
                 throw CommandFailure.precondition(
                         folder + " holds an unfinished backup of cluster " + begun.getClusterId() + " ("
                                 + begun.getFormat() + "), and this is cluster " + fresh.getClusterId()
