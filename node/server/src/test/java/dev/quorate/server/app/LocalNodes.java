@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Whole nodes in this JVM, over real sockets and files: each has two event loops and its own directory. */
 final class LocalNodes implements AutoCloseable {
-    private static final String SEED = "000102030405060708090a0b0c0d0e0f";
+    static final String SEED = "000102030405060708090a0b0c0d0e0f";
     private static final String STORAGE =
             "storage: {dir: data, logSegment: 8MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent: 0}\n";
 

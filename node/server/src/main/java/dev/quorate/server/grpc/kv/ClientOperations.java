@@ -311,7 +311,9 @@ public final class ClientOperations {
             return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), recipient);
         }
 
-        if (key != null) {
+        if (key != null && kind == OperationKind.QUERY) {
+            hotKeys.noteQuery(bucket, key);
+        } else if (key != null) {
             hotKeys.note(bucket, key, kind.writes());
         }
         ClientConnection from = call.connection();
