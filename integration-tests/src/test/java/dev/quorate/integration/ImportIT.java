@@ -60,6 +60,7 @@ final class ImportIT {
             cluster = started;
             everyTypeKeepsItsValuesAndCanBeEmptied();
             aBucketsLimitsAreReported();
+            new GroupedBuckets(cluster, folder).check();
             importWhileANodeIsKilled();
             if (Boolean.getBoolean("import.rates")) {
                 compareRates();

@@ -107,6 +107,21 @@ final class LinkedClustersIT {
             sites.awaitUp(PATIENCE);
             assertThat(east.differingFrom(west, keys)).isEmpty();
         }
+        aGroupHasTheKeysOfBothClustersInOrder();
+    }
+
+    private void aGroupHasTheKeysOfBothClustersInOrder() {
+        for (Site site : List.of(east, west)) {
+            site.succeeds("bucket", "create", "chats", "--separator", "/");
+        }
+        east.succeeds("put", "a/1", "first", "-b", "chats");
+        west.succeeds("put", "a/2", "second", "-b", "chats");
+        east.succeeds("put", "a/3", "third", "-b", "chats");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(List.of(east, west))
+                        .map(site -> site.succeeds("query", "a/", "-b", "chats"))
+                        .containsOnly("a/1\tfirst\na/2\tsecond\na/3\tthird\n"));
     }
 
     private static long nanosUntilRead(String key, Bucket<String> from, Bucket<String> to) {
