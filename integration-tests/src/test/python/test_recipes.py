@@ -1,11 +1,13 @@
-"""Checks what docs/recipes.md says of its programs. RecipesIT makes the module `recipes` of that page."""
+"""Checks what docs/recipes.md and docs/query-recipes.md say of their programs. RecipesIT makes the module `recipes` of both pages."""
 
 import threading
 import time
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
 from typing import TypeVar
+from unittest import mock
 
 import recipes
 
@@ -102,3 +104,60 @@ class RecipesTest(unittest.TestCase):
         at_once(2, lambda number: recipes.add_to_cart("alice", f"item {number}"))
         recipes.check_out("alice", order)
         self.assertEqual(recipes.carts.members("alice"), ["lamp"])
+
+    def test_pages_of_a_chat_repeat_no_message_while_others_are_posted(self) -> None:
+        keys = sorted(recipes.new_message_key("team") for _ in range(7))
+        at_once(14, lambda number: recipes.post(keys[number % 7], str(number % 7)))
+        recipes.post(recipes.new_message_key("team/2"), "another chat")
+        pages: list[list[str]] = []
+        before = None
+        while page := recipes.history("team", before, size=3):
+            pages.append([text for _, text in page])
+            before = page[-1][0]
+            recipes.post(recipes.new_message_key("team"), "later")
+        self.assertEqual(pages, [["6", "5", "4"], ["3", "2", "1"], ["0"]])
+
+    def test_a_series_is_read_across_days_and_expires(self) -> None:
+        midnight = datetime(2031, 5, 2, tzinfo=UTC)
+        hours = [midnight + timedelta(hours=hour) for hour in range(-2, 3)]
+        at_once(5, lambda number: recipes.record("roof", hours[number], number))
+        self.assertEqual(list(recipes.between("roof", hours[1], hours[4])), [(hours[number], number) for number in (1, 2, 3)])
+        self.assertEqual(list(recipes.between("roof", hours[1], midnight)), [(hours[1], 1)])
+        self.assertEqual(list(recipes.between("roof", midnight, midnight)), [])
+        self.assertIsNotNone(recipes.readings.read(recipes.reading_key("roof", midnight)).expires_at)
+
+    def test_a_user_logs_out_of_all_own_sessions(self) -> None:
+        tokens = at_once(3, lambda number: recipes.start_session("dave", f"device {number}"))
+        other = recipes.start_session("dave/2", "phone")
+        self.assertEqual(sorted(recipes.devices_of("dave")), ["device 0", "device 1", "device 2"])
+        recipes.log_out_everywhere("dave")
+        self.assertFalse(any(recipes.is_logged_in("dave", token) for token in tokens))
+        self.assertTrue(recipes.is_logged_in("dave/2", other))
+
+    def test_concurrent_moves_leave_a_customer_in_one_city(self) -> None:
+        cities = ["Oslo", "Bern"]
+        at_once(6, lambda number: recipes.move("erin", cities[number % 2]))
+        self.assertEqual(sorted(recipes.customers_in(city) for city in cities), [[], ["erin"]])
+        self.assertEqual(sum(len(list(recipes.by_city.query(f"{city}/"))) for city in cities), 1)
+
+    def test_a_move_that_breaks_off_gives_no_wrong_answer(self) -> None:
+        recipes.move("frank", "Rome")
+        with mock.patch.object(type(recipes.customers), "read", side_effect=SystemExit):
+            self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
+        self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), (["frank"], []))
+        with mock.patch.object(type(recipes.by_city), "delete", side_effect=SystemExit):
+            self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
+        self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), ([], ["frank"]))
+
+    def test_concurrent_and_repeated_transfers_overdraw_no_account(self) -> None:
+        recipes.Ledger("club").transfer("deposit", None, "alice", 30)
+        paid = at_once(10, lambda number: recipes.Ledger("club").transfer(f"fee {number % 5}", "alice", "bob", 10))
+        self.assertEqual((sum(paid[:5]), paid[5:]), (3, paid[:5]))
+        self.assertEqual(recipes.Ledger("club").catch_up(), {"alice": 0, "bob": 30})
+
+    def test_a_reader_of_the_log_stops_at_a_gap(self) -> None:
+        ledger = recipes.Ledger("gap")
+        recipes.logs.put(ledger.key(1), {"id": "second", "from": "alice", "to": "bob", "amount": 5})
+        self.assertEqual(ledger.catch_up(), {})
+        recipes.logs.put(ledger.key(0), {"id": "first", "from": None, "to": "alice", "amount": 5})
+        self.assertEqual(ledger.catch_up(), {"alice": 0, "bob": 5})

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands and programs of docs/recipes.md against three nodes. The assertions are in {@code src/test/python}. */
+/** Runs the commands and programs of docs/recipes.md and docs/query-recipes.md against three nodes. The assertions are in {@code src/test/python}. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RecipesIT {
@@ -26,7 +26,8 @@ final class RecipesIT {
     @Test
     void everyRecipeDoesWhatItsPageSays(@TempDir Path work) throws Exception {
         assumeTrue(Sdk.PYTHON.install(work, "", INSTALL) != null, "python3 or its registry is missing");
-        String page = Files.readString(Sdk.REPOSITORY.resolve("docs/recipes.md"));
+        String page = Files.readString(Sdk.REPOSITORY.resolve("docs/recipes.md"))
+                + Files.readString(Sdk.REPOSITORY.resolve("docs/query-recipes.md"));
         try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 138))) {
             found("(?m)^    kvctl (.*)", page).forEach(command -> cluster.administer(command.split(" ", -1)));
             String settings = "'%s', ca='%s', token='%s', timeout=30"
