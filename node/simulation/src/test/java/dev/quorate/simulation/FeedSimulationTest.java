@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.FeedMistake;
 import dev.quorate.core.Seeds;
 import dev.quorate.simulation.plan.FeedPlans;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Subject;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +43,8 @@ class FeedSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {7000561, 7002541, 7002046, 7002901})
     void recordsThatWereWrittenAfterARestartAreCollected(long seed) {
-        assertThat(Simulation.run(FeedPlans.plan(seed), new Subject()).violations())
+        assertThat(Simulation.run(FeedPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())
+                        .violations())
                 .isEmpty();
     }
 

@@ -5,6 +5,7 @@ import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.simulation.plan.LimpingPlans;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,8 @@ class LimpingSimulationTest {
             1303, a hedge that meets a second sick node moves on
             """)
     void aSeedWithARareSituationPasses(long seed, String situation) {
-        assertThat(Simulation.run(LimpingPlans.plan(seed), new Subject()).violations())
+        assertThat(Simulation.run(LimpingPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())
+                        .violations())
                 .as(situation)
                 .isEmpty();
     }

@@ -16,6 +16,7 @@ import dev.quorate.simulation.check.Settling;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.Fleet;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
@@ -42,7 +43,7 @@ class LinkedCounterTest {
     }
 
     private static long valueInTheEnd() {
-        Plan plan = TypePlans.restarts(1, BucketType.COUNTER, 0);
+        Plan plan = TypePlans.restarts(1, BucketType.COUNTER, 0).withGrouping(Grouping.NONE);
         Fleet fleet = new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), plan::buckets, new Subject());
         Settling settling = new Settling(new Checks(fleet));
         SimCluster home = fleet.first();

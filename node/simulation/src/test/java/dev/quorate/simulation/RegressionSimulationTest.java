@@ -11,6 +11,7 @@ import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.workload.ClientOp;
 import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Setup;
 import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Subject;
@@ -284,8 +285,11 @@ class RegressionSimulationTest {
         assertHolds(new SimCommand.OfGrowth().plan(4_002_880));
     }
 
+    /** The defects were found in buckets without a separator. With one, a seed takes another course. */
     private static void assertHolds(Plan plan) {
-        assertThat(Simulation.run(plan, new Subject()).violations()).isEmpty();
+        assertThat(Simulation.run(plan.withGrouping(Grouping.NONE), new Subject())
+                        .violations())
+                .isEmpty();
     }
 
     private static ClientOp blindPut(int number, long atNanos, long timeoutNanos) {
