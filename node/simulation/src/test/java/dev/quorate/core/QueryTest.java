@@ -19,6 +19,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.runtime.Capacity;
@@ -305,6 +306,43 @@ class QueryTest {
             assertThat(names(world.answer(query))).isEqualTo(keys(1, 3));
             world.cluster.node(frozen).resume();
         }
+    }
+
+    @Test
+    void aLocalQuorumCountsOnlyTheOwnersInItsDatacenter() {
+        List<Member> members = IntStream.rangeClosed(1, 4)
+                .mapToObj(number ->
+                        new Member(new NodeId(number), 1.0, number <= 2 ? "dc1" : "dc2", "r" + number, "h" + number))
+                .toList();
+        world = new QueryWorld(bucket -> bucket, members);
+        world.put(keys(1, 3), "v");
+        // The datacenter of D has one owner, and the other has two.
+        List<Integer> others = world.d.number() <= 2 ? List.of(3, 4) : List.of(1, 2);
+        world.cluster.isolate(others.get(0), others.get(1));
+
+        assertThat(world.all(world.d, new Asked().at(Consistency.LOCAL_QUORUM))).isEqualTo(keys(1, 3));
+        assertThat(world.all(world.d, new Asked().at(Consistency.LOCAL_QUORUM).blockingRepair()))
+                .isEqualTo(keys(1, 3));
+        assertThat(world.failure(world.begin(world.d, new Asked())).kind())
+                .isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
+
+        world.cluster.isolate(others.get(0));
+        Failure failure =
+                world.failure(world.begin(new NodeId(others.get(1)), new Asked().at(Consistency.LOCAL_QUORUM)));
+        assertThat(failure.details()).containsEntry("required", "2").containsEntry("alive", "1");
+    }
+
+    @Test
+    void aDrainingNodeFinishesItsPagesAndTakesNoNewOnes() {
+        world = new QueryWorld();
+        world.put(keys(1, 3), "v");
+        world.cluster.node(world.b).disconnect();
+        CompletableFuture<Result<QueryAnswer>> begun = world.begin(world.a, new Asked().blockingRepair());
+
+        world.cluster.node(world.a).core().shard().drain();
+
+        assertThat(names(world.answer(begun))).isEqualTo(keys(1, 3));
+        assertThat(world.failure(world.begin(world.a, new Asked())).kind()).isEqualTo(Failure.Kind.NODE_DRAINING);
     }
 
     @Test

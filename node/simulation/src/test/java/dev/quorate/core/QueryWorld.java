@@ -164,7 +164,10 @@ final class QueryWorld {
     }
 
     QueryWorld(UnaryOperator<Bucket> settings) {
-        List<Member> members = CoreNode.members(4);
+        this(settings, CoreNode.members(4));
+    }
+
+    QueryWorld(UnaryOperator<Bucket> settings, List<Member> members) {
         this.cluster = new ManualCluster(
                 RingState.of(SlotAllocator.initial(members, 3, 3), List.of(), Feature.LATEST_LEVEL),
                 Bucket.BlindWrites.OVERWRITE_SEEN,

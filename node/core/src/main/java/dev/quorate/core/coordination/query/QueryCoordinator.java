@@ -11,6 +11,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientQuery.QueryAnswer;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
@@ -87,10 +88,19 @@ public final class QueryCoordinator {
         }
         GetCommand command = ofQuery.of(key);
         List<NodeId> owners = local.ownership().owners(key, local.keyspace().hash(key));
-        if (owners.contains(local.node().self())) {
-            forwarder.getAtOwnShard(command, own, timeout, done);
-        } else {
+        if (!owners.contains(local.node().self())) {
             forwarder.get(command, owners, timeout, done);
+            return;
         }
+        long deadlineNanos = local.node().clock().nanos() + timeout.toNanos();
+        forwarder.getAtOwnShard(command, own, timeout, result -> {
+            // A node that has begun to drain coordinates no new gets, but finishes its pages.
+            if (result instanceof Result.Failed<GetAnswer> failed
+                    && failed.failure().kind() == Failure.Kind.NODE_STARTING) {
+                forwarder.get(command, owners, local.node().timeUntil(deadlineNanos), done);
+            } else {
+                done.accept(result);
+            }
+        });
     }
 }
