@@ -41,6 +41,7 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
@@ -374,12 +375,17 @@ class AccessTest {
         assertThat(reads.stream().map(this::outcome)).containsOnly(read);
         assertThat(writes.stream().map(this::outcome)).containsOnly(write);
         assertThat(outcome(() -> kv.scan(scan))).isEqualTo(whole);
-        // Only a caller with the right learns that the bucket has no feed.
+        // Only a caller with the right learns that the bucket has no feed, and no separator.
         ChangesRequest changes = ChangesRequest.newBuilder().setBucket("carts").build();
         assertThat(outcome(() -> kv.changes(changes))).isEqualTo(whole.replace(SERVED, "CHANGES_OFF"));
         assertThat(outcome(() ->
                         kv.changes(changes.toBuilder().setPrefix(utf8("eu-")).build())))
                 .isEqualTo(read.replace(SERVED, "CHANGES_OFF"));
+        QueryRequest.Builder query = QueryRequest.newBuilder().setBucket("carts");
+        assertThat(outcome(() -> kv.query(query.setPrefix(utf8("eu-/")).build())))
+                .isEqualTo(read.replace(SERVED, "WRONG_BUCKET_TYPE"));
+        assertThat(outcome(() -> kv.query(query.setPrefix(utf8("eu/")).build())))
+                .isEqualTo(whole.replace(SERVED, "WRONG_BUCKET_TYPE"));
         assertThat(outcome(() -> kv.scan(scan.toBuilder().setPrefix(utf8("eu")).build())))
                 .isEqualTo(whole);
         assertThat(outcome(() -> kv.scan(ScanRequest.newBuilder()
