@@ -51,6 +51,13 @@ class GroupSimulationTest {
             assertThat(BucketType.values())
                     .allSatisfy(type -> assertThat(counters.get("sim_grouped_" + type.text() + "_writes_total"))
                             .isPositive());
+            assertThat(counters)
+                    .extractingByKeys(
+                            "sim_queries_forwards_total",
+                            "sim_queries_backwards_total",
+                            "sim_query_keys_absent_total",
+                            "query_gets_total")
+                    .allMatch(count -> count > 0);
         }
     }
 

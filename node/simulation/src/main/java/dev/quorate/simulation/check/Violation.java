@@ -16,6 +16,9 @@ public record Violation(String invariant, String key, String text) {
     /** A call failed or was slow, although a majority of its key's owners was fit. */
     public static final String PROGRESS = "progress";
 
+    /** The pages of a query gave keys out of order, twice or beyond their range, or did not advance. */
+    public static final String PAGING = "paging";
+
     /** A node limped although it was no worse than the others, or a clear fault was not named in time. */
     public static final String MISJUDGED = "misjudged";
 

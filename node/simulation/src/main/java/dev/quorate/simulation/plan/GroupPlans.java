@@ -38,7 +38,7 @@ public final class GroupPlans {
         }
         List<Moment> steps = Moment.scatter(
                 random, random.between(60, 150), plan.first().setup().chaosNanos());
-        return plan.withGrouping(Grouping.always(seed)).plus(new GroupWorkload(types, steps));
+        return QueryPlans.addTo(plan.withGrouping(Grouping.always(seed)).plus(new GroupWorkload(types, steps)));
     }
 
     private static List<MixedPlans.Mixture> mixturesAtTheLatestLevel() {

@@ -58,7 +58,7 @@ public final class MixedPlans {
     }
 
     public static Plan plan(long seed, Mixture mixture, int mostLoops) {
-        return new MixedPlans(seed, mostLoops).of(mixture);
+        return QueryPlans.addTo(new MixedPlans(seed, mostLoops).of(mixture));
     }
 
     private Plan of(Mixture mixture) {

@@ -21,6 +21,10 @@ record MajorityBucket(String name, Bytes dictionary, int longestLifeSeconds) {
     }
 
     Bucket with(int id, int n, Mode writeMode) {
+        return with(id, n, writeMode, Bucket.Repair.ASYNC);
+    }
+
+    Bucket with(int id, int n, Mode writeMode, Bucket.Repair repair) {
         int majority = n / 2 + 1;
         return new Bucket(
                 name,
@@ -31,7 +35,7 @@ record MajorityBucket(String name, Bytes dictionary, int longestLifeSeconds) {
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 Mode.STRICT,
                 writeMode,
-                Bucket.Repair.ASYNC,
+                repair,
                 dictionary,
                 0,
                 longestLifeSeconds);

@@ -20,7 +20,6 @@ import dev.quorate.core.version.Tally;
 import dev.quorate.simulation.workload.MergingHistory.NotedRead;
 import dev.quorate.simulation.workload.MergingHistory.NotedWrite;
 import dev.quorate.simulation.world.Deployment;
-import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
@@ -36,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of one key of the type latest, counter or set. They write, retry, read, touch and scan in any cluster, and {@link MergingHistory} judges
+ * The clients of one key of the type latest, counter or set. They write, retry, read, touch, scan and query in any cluster, and {@link MergingHistory} judges
  * each answer. Every increment is another power of 4, so the value of a counter tells which increments it holds, and how often.
  *
  * <ul>
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>I32: a set loses no add, and no removed item returns
  * </ul>
  */
-final class MergingClients {
+final class MergingClients implements QueriedKey {
     private static final int MOST_INCREMENTS = 31;
     private static final int MOST_ATTEMPTS = 3;
     private static final int ITEMS = 12;
@@ -77,8 +76,13 @@ final class MergingClients {
                 bucket.longestLifeSeconds() != 0 ? 1 : deployment.expires() ? random.pick(List.of(0.0, 0.0, 0.5)) : 0;
     }
 
-    /** One request, often followed by more. */
-    void act(SimCluster cluster) {
+    @Override
+    public Bytes name() {
+        return key.bytes();
+    }
+
+    @Override
+    public void act(SimCluster cluster) {
         Runnable more = () -> {
             if (random.chance(0.6)) {
                 act(cluster);
@@ -171,6 +175,17 @@ final class MergingClients {
         });
     }
 
+    @Override
+    public void covered(PageCall call, ClientScan.@Nullable ScannedKey shown) {
+        NotedRead read = noted(call.cluster(), call.begunNanos(), call.atRest());
+        if (shown != null && !call.keysOnly()) {
+            judge(read, shown.siblings(), shown.partial());
+        } else {
+            history.judgePresence(read, shown != null)
+                    .ifPresent(text -> violated(call.cluster(), "in a query, " + text));
+        }
+    }
+
     void readAtRest(SimCluster cluster) {
         long begunNanos = world.now();
         stage.calls()
@@ -202,14 +217,7 @@ final class MergingClients {
     }
 
     private NotedRead noted(SimCluster cluster, long begunNanos, boolean atRest) {
-        boolean durable = stage.fleet().clusters().stream()
-                .allMatch(each -> each.keepsAcknowledgedWrites()
-                        && each.settings().spec().faults().stream()
-                                .map(Fault::kind)
-                                .noneMatch(kind -> kind == Fault.Kind.RESTORED_IMAGE
-                                        || kind == Fault.Kind.SWAPPED_DISKS
-                                        || kind == Fault.Kind.WIPED_DISK));
-        return new NotedRead(cluster, begunNanos, world.now(), atRest, durable);
+        return new NotedRead(cluster, begunNanos, world.now(), atRest, stage.keepsWrites());
     }
 
     private void judge(NotedRead read, List<Sibling> shown, boolean partial) {
@@ -306,7 +314,7 @@ final class MergingClients {
                     noted.cluster,
                     node,
                     ApiCalls.TIMEOUT.toNanos(),
-                    process -> process.core().router().write(write, ApiCalls.TIMEOUT),
+                    process -> process.router().write(write, ApiCalls.TIMEOUT),
                     true,
                     reply -> {
                         Result<ClientAnswer> result =

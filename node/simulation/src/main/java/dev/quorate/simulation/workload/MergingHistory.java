@@ -54,7 +54,7 @@ final class MergingHistory {
     }
 
     /**
-     * One read or scan.
+     * One read, scan or page of a query.
      *
      * @param atRest whether all replicas of all clusters were equal before it
      * @param durable false if the faults may have destroyed acknowledged writes
@@ -136,7 +136,7 @@ final class MergingHistory {
         return writes.stream()
                         .anyMatch(write -> write.adds != null && !write.adds.equals(ABSENT) && mayShow(read, write))
                 ? Optional.empty()
-                : Optional.of("a scan lists the key, which has ended");
+                : Optional.of("the key is listed, but has ended");
     }
 
     private boolean mayBeAbsent(NotedRead read) {

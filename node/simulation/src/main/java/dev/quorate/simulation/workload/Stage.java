@@ -3,6 +3,7 @@ package dev.quorate.simulation.workload;
 import dev.quorate.simulation.check.Checks;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.Settling;
+import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimWorld;
@@ -21,6 +22,17 @@ public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls call
 
     public Findings findings() {
         return checks.findings();
+    }
+
+    /** False if the faults may have destroyed acknowledged writes. */
+    boolean keepsWrites() {
+        return fleet.clusters().stream()
+                .allMatch(each -> each.keepsAcknowledgedWrites()
+                        && each.settings().spec().faults().stream()
+                                .map(Fault::kind)
+                                .noneMatch(kind -> kind == Fault.Kind.RESTORED_IMAGE
+                                        || kind == Fault.Kind.SWAPPED_DISKS
+                                        || kind == Fault.Kind.WIPED_DISK));
     }
 
     /** Runs the action at each of these moments. */

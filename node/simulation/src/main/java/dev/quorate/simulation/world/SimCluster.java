@@ -148,6 +148,10 @@ public final class SimCluster implements FaultyPaths.Host {
         return setup.writeMode() == Mode.STRICT;
     }
 
+    public boolean hasRemovedNodes() {
+        return removedNodes > 0;
+    }
+
     /** False once so many nodes were removed that writes acknowledged by a majority may be lost. */
     public boolean keepsAcknowledgedWrites() {
         return removedNodes <= setup.n() / 2;

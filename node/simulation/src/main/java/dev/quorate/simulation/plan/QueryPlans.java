@@ -1,0 +1,41 @@
+package dev.quorate.simulation.plan;
+
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.simulation.workload.Moment;
+import dev.quorate.simulation.workload.QueryWorkload;
+import dev.quorate.simulation.world.ClusterSpec;
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Adds clients that query groups to the plans of other generators. */
+final class QueryPlans {
+    /** Few types in one run, so that the steps meet in their groups. */
+    private static final int TYPES_OF_A_RUN = 2;
+
+    private QueryPlans() {}
+
+    /** Leaves a plan as it is if it has such clients, if its buckets have no separator, or if all its clocks go wrong, by which values expire early or late. */
+    static Plan addTo(Plan plan) {
+        ClusterSpec first = plan.first();
+        boolean hasThem = plan.workloads().stream().anyMatch(QueryWorkload.class::isInstance);
+        if (hasThem || !plan.grouping().isOn() || first.has(Fault.Kind.ALL_CLOCKS_WRONG)) {
+            return plan;
+        }
+        SimRandom random = SimRandom.fork(plan.seed(), "query plans", 0);
+        List<BucketType> types = new ArrayList<>(List.of(BucketType.values()));
+        // A linearizable bucket keeps its replicas, so one of a ring that grows from one has no redundant disk.
+        if (RegisterPlans.losesDisks(first)
+                || first.grows() && first.firstReplicas().ring() == 1) {
+            types.remove(BucketType.LINEARIZABLE);
+        }
+        while (types.size() > TYPES_OF_A_RUN) {
+            types.remove(random.nextInt(types.size()));
+        }
+        List<Moment> steps =
+                Moment.scatter(random, random.between(80, 200), first.setup().chaosNanos());
+        return plan.plus(new QueryWorkload(types, random.pick(List.of(Bucket.Repair.values())), steps));
+    }
+}
