@@ -14,6 +14,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.GroupPlans;
 import dev.quorate.simulation.world.ClusterObserver;
 import dev.quorate.simulation.world.SimCluster;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Buckets with a separator keep all guarantees in the plans of every other simulation, and each rule of groups.md is needed for that. */
 class GroupSimulationTest {
@@ -77,6 +79,22 @@ class GroupSimulationTest {
                         each -> Mistaken.run(GroupPlans.plan(each), mistake)
                                 .invariants()
                                 .contains(invariant));
+
+        assertThat(Simulation.run(GroupPlans.plan(seed), new Subject()).violations())
+                .isEmpty();
+    }
+
+    /** {@code QueryTracesTest} has all mistakes of queries. These show that the histories of the querying clients notice them too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Q3_OWNERS_LEAVE_OUT_ENDED_RECORDS", "Q6_A_FULL_PAGE_RESUMES_AFTER_ITS_STEP"})
+    @PlantedMistake
+    void aMistakeOfQueriesIsCaught(String mistake) {
+        long seed = CatchingSeeds.of(GroupSimulationTest.class)
+                .find(
+                        mistake,
+                        each -> Mistaken.run(GroupPlans.plan(each), mistake).violations().stream()
+                                .anyMatch(violation -> !violation.invariant().equals(Violation.DEFECT)
+                                        && !violation.invariant().equals(Violation.AVAILABILITY)));
 
         assertThat(Simulation.run(GroupPlans.plan(seed), new Subject()).violations())
                 .isEmpty();
