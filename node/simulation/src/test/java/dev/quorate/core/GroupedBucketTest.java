@@ -71,6 +71,31 @@ class GroupedBucketTest {
         });
     }
 
+    @Test
+    void theContextOfAnotherKeyInTheGroupIsRefusedWithThatCause() {
+        Bytes context =
+                ClientCalls.answer(world.write(writing(BUCKET, "chat/1", "v"))).contextToken();
+        OptionalInt none = OptionalInt.empty();
+
+        Failure refused = failureOf(resultOf(world.write(new ClientWrite(
+                BUCKET,
+                Bytes.utf8("chat/2"),
+                Bytes.utf8("v"),
+                context,
+                Consistency.DEFAULT,
+                none,
+                none,
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                null))));
+
+        assertThat(refused.kind()).isEqualTo(Failure.Kind.CONTEXT_INVALID);
+        assertThat(refused.toString()).contains("another key with the same partition key");
+        assertThat(world.listing(world.a, "")).containsExactly("1");
+    }
+
     /** Of each kind of call in a bucket of each type. Nothing may be stored. */
     private List<Failure> refusalsOf(String key) {
         List<Result<?>> results = new ArrayList<>();

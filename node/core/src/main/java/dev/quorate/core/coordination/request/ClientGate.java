@@ -343,9 +343,16 @@ public final class ClientGate {
         try {
             return tokens.open(key, hash, token);
         } catch (InvalidContextException e) {
-            throw new RefusedException(
-                    Failure.of(Failure.Kind.CONTEXT_INVALID).with("cause", String.valueOf(e.getMessage())));
+            throw new RefusedException(Failure.of(Failure.Kind.CONTEXT_INVALID).with("cause", causeOf(e, key)));
         }
+    }
+
+    /** A token names its key by the first four bytes of the hash, which the keys of a group share. So only the signature tells those apart. */
+    private String causeOf(InvalidContextException invalid, Key key) {
+        return invalid.reason() == InvalidContextException.Flaw.BAD_SIGNATURE
+                        && keyspace.groupedIds().contains(key.bucketId())
+                ? "the context belongs to another key with the same partition key, is not from this cluster, or was modified"
+                : String.valueOf(invalid.getMessage());
     }
 
     /** The number of owners that count for a local quorum. */
