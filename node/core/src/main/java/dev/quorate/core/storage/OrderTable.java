@@ -7,7 +7,6 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Storage.KeyRange;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +56,6 @@ public final class OrderTable {
     private final UnlistedLeaves unlisted;
     // Damaged entries that a repair will drop, unless it finds that a record needs their place.
     private final SortedSet<Bytes> condemned = new TreeSet<>();
-    private final CRC32C crc = new CRC32C();
     private final Metrics.Counter damaged;
 
     OrderTable(Storage storage, OrderKeys orderKeys, Metrics metrics) {
@@ -79,7 +76,7 @@ public final class OrderTable {
         if (entry != null) {
             Bytes at = entry.toBytes();
             condemned.remove(at);
-            batch.andPut(Table.ORDER, at, checksum(at));
+            batch.andPut(Table.ORDER, at, OrderChecksum.of(at));
         }
     }
 
@@ -116,7 +113,7 @@ public final class OrderTable {
 
     private CompletionStage<Listing> listing(KeyHash group, Storage.Page page) {
         int leaf = MerkleTree.leafOf(group);
-        if (!page.entries().stream().allMatch(this::isSound)) {
+        if (!page.entries().stream().allMatch(OrderChecksum::isSound)) {
             // The damage may have changed the entry's key, so any page of the group may lack it.
             damaged.increment();
             unlisted.add(leaf);
@@ -143,7 +140,7 @@ public final class OrderTable {
         }
         Bytes at = entry.toBytes();
         return storage.get(Table.ORDER, at).thenApply(value -> {
-            boolean sound = checksum(at).equals(value);
+            boolean sound = OrderChecksum.of(at).equals(value);
             if (sound) {
                 // It was written again after the damaged one had been read.
                 condemned.remove(at);
@@ -154,7 +151,9 @@ public final class OrderTable {
 
     /** Notes the damaged entries of a page of this table for {@link #dropCondemned}. Returns how many are noted now. */
     public int condemnDamaged(Storage.Page page) {
-        page.entries().stream().filter(entry -> !isSound(entry)).forEach(entry -> condemned.add(entry.key()));
+        page.entries().stream()
+                .filter(entry -> !OrderChecksum.isSound(entry))
+                .forEach(entry -> condemned.add(entry.key()));
         return condemned.size();
     }
 
@@ -169,19 +168,8 @@ public final class OrderTable {
         condemned.clear();
     }
 
-    private boolean isSound(Storage.Entry entry) {
-        return entry.value().equals(checksum(entry.key()));
-    }
-
     private static Bytes sortKeyIn(Bytes at) {
         return Bytes.owning(Arrays.copyOfRange(at.unsafeArray(), KeyHash.LENGTH, at.length()));
-    }
-
-    private Bytes checksum(Bytes at) {
-        crc.reset();
-        crc.update(at.unsafeArray(), 0, at.length());
-        return Bytes.owning(
-                ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
     }
 
     private static Bytes filled(int length) {
