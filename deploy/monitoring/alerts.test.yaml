@@ -266,6 +266,18 @@ tests:
               next: kvctl repair status
   - interval: 1m
     input_series:
+      - {series: 'quorate_order_leaves_unlisted{job="quorate", instance="a"}', values: 1x9 0x9 1x19}
+    alert_rule_test:
+      - {alertname: QuorateQueryIndexDamaged, eval_time: 9m}
+      - alertname: QuorateQueryIndexDamaged
+        eval_time: 36m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a cannot repair its index of sort keys, and answers no queries of some partition keys.
+              next: kvctl repair status
+  - interval: 1m
+    input_series:
       - {series: 'quorate_defects_total{job="quorate", instance="a"}', values: 0 0 0}
       - {series: 'quorate_dot_conflict_total{job="quorate", instance="a"}', values: 0 0 1}
     alert_rule_test:

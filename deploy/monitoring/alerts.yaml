@@ -118,6 +118,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found a damaged file. It repairs the file by itself; check its disk."
           next: kvctl repair status
+      - alert: QuorateQueryIndexDamaged
+        expr: quorate_order_leaves_unlisted > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot repair its index of sort keys, and answers no queries of some partition keys."
+          next: kvctl repair status
       - alert: QuorateKeysLost
         expr: quorate_lost_slots + quorate_lost_records > 0
         labels: {severity: critical}

@@ -151,6 +151,20 @@ class GroupMonitoringTest extends SingleNodeFixture {
                                 && problem.getNext().equals("kvctl key hot")));
     }
 
+    @Test
+    @Order(4)
+    void anUnlistedLeafIsAProblemOnThePage() throws InterruptedException {
+        nodes.node(1)
+                .withCore(core ->
+                        core.shard().replica().node().metrics().gauge("order_leaves_unlisted", "Leaves", () -> 1));
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
+                                .getLoad(GetLoadRequest.getDefaultInstance())
+                                .getProblemsList())
+                        .anyMatch(problem -> problem.getText().contains("answers no queries")));
+    }
+
     private List<String> warnings() {
         return NodeServiceGrpc.newBlockingStub(nodes.admin(1))
                 .getNodeStatus(GetNodeStatusRequest.getDefaultInstance())
