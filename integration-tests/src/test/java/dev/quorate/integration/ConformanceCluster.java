@@ -48,15 +48,23 @@ final class ConformanceCluster implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Cluster cluster;
     private SecureNode secure;
-    private Map<String, String> placeholders = Map.of();
+    private Map<String, String> placeholders = Map.of("%BUCKETS", "carts,default,merged,names,profiles,views");
 
     /** Also if this fails, {@link #close} ends the nodes that have started. */
     void start(Path folder) throws IOException {
         startPlain(folder, Programs.THIS_RELEASE);
+        for (String bucket : List.of(
+                "messages --write-mode strict --changes 1h",
+                "drafts --write-mode strict --blind-writes sibling",
+                "ledger --type linearizable",
+                "tags --type set --write-mode strict")) {
+            administer(folder, "bucket create " + bucket + " --separator /");
+        }
         startSecure(folder);
+        placeholders.put("%BUCKETS", "carts,default,drafts,ledger,merged,messages,names,profiles,tags,views");
     }
 
-    /** Starts nodes of that release, and no cluster with TLS. */
+    /** Starts nodes of that release, without buckets that have a separator, and no cluster with TLS. */
     void startPlain(Path folder, String release) throws IOException {
         // With labels, the nodes keep to their proxies after the ring has changed.
         ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(4, 73)

@@ -40,7 +40,7 @@ record FormerSdks(Path folder, Path suite) {
                 .replace(
                         "} -> {atOwners: true, writtenAt: 4, streams: 4}",
                         ", eventually: true} -> {atOwners: true, writtenAt: 4, allStreams: 4}")
-                .replace("\"carts,default\"", "\"carts,default,merged,names,profiles,views\"")
+                .replaceAll("buckets: \"carts,default[a-z,]*\"", "buckets: \"%BUCKETS\"")
                 .replace(
                         "NOT_ENOUGH_REPLICAS_ALIVE, reads: true, times: 9999", "OVERLOADED, reads: true, times: 9999"));
     }

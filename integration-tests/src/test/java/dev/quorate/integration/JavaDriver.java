@@ -16,6 +16,7 @@ import dev.quorate.sdk.MergedBucket;
 import dev.quorate.sdk.MergedType;
 import dev.quorate.sdk.Mode;
 import dev.quorate.sdk.Outcome;
+import dev.quorate.sdk.QueryOptions;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
@@ -47,6 +48,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -165,6 +167,20 @@ final class JavaDriver implements SdkDriver {
                     .withKeysOnly(fields.has("keysOnly"))
                     .withResumeAfter(fields.has("resume") ? ScanToken.parse(text("resume")) : ScanToken.START)
                     .withTimeout(millis("timeout"));
+            return number("pageSize").map(options::withPageSize).orElse(options);
+        }
+
+        QueryOptions querying() {
+            QueryOptions options = QueryOptions.DEFAULT
+                    .withStart(bytes("start"))
+                    .withAfter(bytes("after"))
+                    .withReverse(fields.has("reverse"))
+                    .withKeysOnly(fields.has("keysOnly"))
+                    .withConsistency(Consistency.valueOf(constant("consistency")))
+                    .withTimeout(millis("timeout"));
+            options = fields.has("end") ? options.withEnd(bytes("end")) : options;
+            options = number("r").map(options::withR).orElse(options);
+            options = number("limit").map(options::withLimit).orElse(options);
             return number("pageSize").map(options::withPageSize).orElse(options);
         }
 
@@ -379,6 +395,11 @@ final class JavaDriver implements SdkDriver {
                 watch(
                         step,
                         step.fields.has("async") ? asyncPages(bucket, step.watching()) : bucket.watch(step.watching()));
+            case "query" ->
+                listed(
+                        step,
+                        bucket.query(step.bytes("prefix"), step.querying()).stream()
+                                .toList());
             case "read" -> read(bucket.get(key, step.reading()));
             case "put" ->
                 step.fields.has("times")
@@ -435,6 +456,12 @@ final class JavaDriver implements SdkDriver {
             case "scan" ->
                 scanned(bucket.scan(step.text("prefix"))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+            case "query" -> {
+                Map<String, T> values = new LinkedHashMap<>();
+                bucket.query(step.text("prefix"), step.querying())
+                        .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+                yield scanned(values);
+            }
             default -> {
                 bucket.delete(key);
                 yield Map.of();
@@ -494,10 +521,15 @@ final class JavaDriver implements SdkDriver {
         List<ScanEntry<String>> entries = scan.stream()
                 .limit(step.number("limit").orElse(Integer.MAX_VALUE))
                 .toList();
+        Map<String, Object> result = listed(step, entries);
+        result.put("position", scan.token().toString());
+        return result;
+    }
+
+    private static Map<String, Object> listed(Step step, List<ScanEntry<String>> entries) {
         Map<String, Object> result = new HashMap<>();
         result.put("keys", entries.stream().map(step::keyOf).toList());
         result.put("count", entries.size());
-        result.put("position", scan.token().toString());
         if (!step.fields.has("keysOnly")) {
             result.put(
                     "values",

@@ -27,7 +27,9 @@ record Owners(Topology topology) {
         int width = topology.getRowWidth();
         return topology.getBucketsList().stream()
                 .filter(each -> each.getName().equals(bucket))
-                .map(each -> hasher.hash(new Key(each.getId(), Bytes.owning(key.toByteArray()))))
+                .map(each -> hasher.hash(
+                        new Key(each.getId(), Bytes.owning(key.toByteArray())),
+                        Bytes.owning(each.getSeparator().toByteArray())))
                 .map(hash -> width * hash.slot(topology.getLog2Slots()))
                 .flatMap(row -> topology.getOwnersList().subList(row, row + width).stream())
                 .map(place -> topology.getNodes(place).getId())

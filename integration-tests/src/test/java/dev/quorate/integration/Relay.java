@@ -3,6 +3,7 @@ package dev.quorate.integration;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
@@ -16,6 +17,7 @@ import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
@@ -70,7 +72,9 @@ final class Relay implements AutoCloseable {
         /** As CONTESTED, but it is reported neither as contested nor as alone. */
         UNDECIDED,
         /** As UNDECIDED, and the report says that only one owner has it. */
-        MINORITY;
+        MINORITY,
+        /** A page of a query loses the entries of the planned {@code keys}, as if those had been deleted. */
+        EMPTY;
 
         boolean isRace() {
             return this == CONTESTED || this == UNDECIDED || this == MINORITY;
@@ -88,6 +92,7 @@ final class Relay implements AutoCloseable {
     private final RelayExpiries expiries = new RelayExpiries();
     private JsonObject plan = new JsonObject();
     private int faultsLeft;
+    private int spared;
     private @Nullable RelayPort faulty;
     private Owners owners = new Owners(Topology.getDefaultInstance());
     private JsonObject passing = new JsonObject();
@@ -98,6 +103,7 @@ final class Relay implements AutoCloseable {
     private boolean reversed;
     private boolean hidden;
     private String unlisted = "";
+    private boolean listsPredecessor;
     private @Nullable Integer level;
 
     /** The address by which clients reach that node. */
@@ -136,10 +142,11 @@ final class Relay implements AutoCloseable {
         return List.copyOf(ports.values());
     }
 
-    /** For the next operations: {@code fault}, {@code times}, {@code reads} too, and the {@code reason} and {@code retryAfter} of a refusal. All operations after those get the fault {@code then}. */
+    /** For the next operations but the first {@code skip}: {@code fault}, {@code times}, {@code reads} too, and the {@code reason} and {@code retryAfter} of a refusal. All operations after those get the fault {@code then}. */
     synchronized void plan(JsonObject faults) {
         plan = faults;
         faultsLeft = faults.has("times") ? faults.get("times").getAsInt() : 1;
+        spared = faults.has("skip") ? faults.get("skip").getAsInt() : 0;
     }
 
     /** Topologies have this level from now on. */
@@ -157,9 +164,14 @@ final class Relay implements AutoCloseable {
         hidden = true;
     }
 
-    /** Topologies lack this bucket from now on, and are an epoch behind. An empty name ends that. */
-    synchronized void unlist(String bucket) {
+    /**
+     * Topologies lack this bucket from now on, and are an epoch behind. An empty name ends that.
+     *
+     * @param predecessor whether they list a bucket of that name with another id and no separator, as if that had been dropped since
+     */
+    synchronized void unlist(String bucket, boolean predecessor) {
         unlisted = bucket;
+        listsPredecessor = predecessor;
     }
 
     /** The epoch that clients learn in place of this one. */
@@ -169,6 +181,10 @@ final class Relay implements AutoCloseable {
 
     synchronized Fault faultOf(RelayPort port, Operation operation) {
         passed.add(new Passed(port, operation));
+        if (spared > 0) {
+            spared--;
+            return Fault.NONE;
+        }
         if (faultsLeft == 0) {
             return plan.has("then") ? Fault.valueOf(plan.get("then").getAsString()) : Fault.NONE;
         }
@@ -182,6 +198,18 @@ final class Relay implements AutoCloseable {
         faultsLeft--;
         faulty = port;
         return fault;
+    }
+
+    /** The page after the fault EMPTY. That goes by keys, since a hedge on a busy machine would upset a count of pages. */
+    synchronized QueryResponse emptied(QueryResponse page) {
+        JsonArray lost = plan.getAsJsonArray("keys");
+        return page.toBuilder()
+                .clearEntries()
+                .addAllEntries(page.getEntriesList().stream()
+                        .filter(entry ->
+                                !lost.contains(new JsonPrimitive(entry.getKey().toStringUtf8())))
+                        .toList())
+                .build();
     }
 
     synchronized Status refusal() {
@@ -243,7 +271,13 @@ final class Relay implements AutoCloseable {
                 changed.getTopologyBuilder().clearOwners().addAllOwners(rows);
             }
             List<Topology.Bucket> listed = response.getTopology().getBucketsList().stream()
-                    .filter(bucket -> !bucket.getName().equals(unlisted))
+                    .filter(bucket -> listsPredecessor || !bucket.getName().equals(unlisted))
+                    .map(bucket -> bucket.getName().equals(unlisted)
+                            ? bucket.toBuilder()
+                                    .setId(bucket.getId() + 1000)
+                                    .clearSeparator()
+                                    .build()
+                            : bucket)
                     .toList();
             changed.getTopologyBuilder()
                     .clearBuckets()

@@ -9,6 +9,8 @@ import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -147,25 +149,54 @@ final class RelayPort implements AutoCloseable {
     }
 
     private final class Pipelines extends KvServiceGrpc.KvServiceImplBase {
-        /** A page counts as a read. Of the faults, it knows REFUSE, DIE and FREEZE. */
         @Override
         public void changes(ChangesRequest request, StreamObserver<ChangesResponse> client) {
-            ((ServerCallStreamObserver<ChangesResponse>) client).setOnCancelHandler(() -> {});
-            Fault fault = relay.faultOf(
+            if (passes(faultOfPage(GetRequest.getDefaultInstance()), client)) {
+                KvServiceGrpc.newStub(node).changes(request, client);
+            }
+        }
+
+        @Override
+        public void query(QueryRequest request, StreamObserver<QueryResponse> client) {
+            Fault fault = faultOfPage(GetRequest.newBuilder()
+                    .setBucket(request.getBucket())
+                    .setKey(request.getPrefix())
+                    .setOptions(request.getOptions())
+                    .build());
+            if (!passes(fault, client)) {
+                return;
+            }
+            try {
+                QueryResponse page = KvServiceGrpc.newBlockingStub(node).query(request);
+                client.onNext(fault == Fault.EMPTY ? relay.emptied(page) : page);
+                client.onCompleted();
+            } catch (StatusRuntimeException failed) {
+                client.onError(failed);
+            }
+        }
+
+        /** A page counts as this read. */
+        private Fault faultOfPage(GetRequest read) {
+            return relay.faultOf(
                     RelayPort.this,
-                    PipelineRequest.Operation.newBuilder()
-                            .setGet(GetRequest.getDefaultInstance())
-                            .build());
+                    PipelineRequest.Operation.newBuilder().setGet(read).build());
+        }
+
+        /** Whether the request for a page reaches the node. The faults REFUSE, DIE and FREEZE keep it away. */
+        private boolean passes(Fault fault, StreamObserver<?> client) {
+            ((ServerCallStreamObserver<?>) client).setOnCancelHandler(() -> {});
             if (fault == Fault.DIE || fault == Fault.FREEZE) {
                 lasting = fault;
             }
             if (fault == Fault.REFUSE) {
                 client.onError(StatusProto.toStatusException(relay.refusal()));
-            } else if (lasting == Fault.DIE) {
-                client.onError(Status.UNAVAILABLE.asException());
-            } else if (lasting != Fault.FREEZE) {
-                KvServiceGrpc.newStub(node).changes(request, client);
+                return false;
             }
+            if (lasting == Fault.DIE) {
+                client.onError(Status.UNAVAILABLE.asException());
+                return false;
+            }
+            return lasting != Fault.FREEZE;
         }
 
         @Override

@@ -165,8 +165,15 @@ final class SdkIT {
                 .filter(situation -> situation.has("disk"))
                 .map(situation ->
                         situation.with(lines -> lines.filter(line -> line.disturbsANode() || isOfAllCalls(line))));
+        Situation groups = Situation.of(
+                "Groups: an earlier SDK reads and writes keys, and gets no scan that it would resume at the wrong place",
+                "use {bucket: messages}",
+                "put {value: v}",
+                "get -> {value: v}",
+                "scan {prefix: '$'} -> {error: WRONG_BUCKET_TYPE}");
         return conforming(
-                Stream.concat(former.situations().stream().filter(SdkIT::isQuickAndDirect), diskFaults)
+                Stream.of(former.situations().stream().filter(SdkIT::isQuickAndDirect), diskFaults, Stream.of(groups))
+                        .flatMap(some -> some)
                         .toList(),
                 of,
                 suite);
@@ -179,7 +186,11 @@ final class SdkIT {
 
     @TestFactory
     Stream<DynamicTest> theseSdksWorkWithThePreviousNodes() throws Exception {
-        List<Situation> situations = Situation.all().stream()
+        Situation refusal = Situation.of(
+                "Groups: a query of earlier nodes advises an upgrade",
+                "query {prefix: '$'} -> {error: NOT_BUILT, message: {with: 'kvctl cluster upgrade'}}");
+        List<Situation> situations = Stream.concat(
+                        Situation.all().stream().filter(situation -> !situation.usesGroups()), Stream.of(refusal))
                 .filter(situation -> isQuickAndDirect(situation) && CHOSEN.test(situation.name()))
                 .toList();
         assumeThat(situations).isNotEmpty();

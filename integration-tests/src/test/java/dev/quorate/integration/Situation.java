@@ -98,6 +98,15 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 
+    /** Whether it needs buckets with a separator, which nodes of earlier releases cannot have. */
+    boolean usesGroups() {
+        return name.startsWith("Groups:");
+    }
+
+    static Situation of(String name, String... steps) {
+        return new Situation(name, Stream.of(steps).map(Line::new).toList());
+    }
+
     Situation with(UnaryOperator<Stream<Line>> change) {
         return new Situation(name, change.apply(lines.stream()).toList());
     }

@@ -57,7 +57,9 @@ final class SituationRun implements AutoCloseable {
         this.driver = driver;
         this.cluster = cluster;
         this.placeholders = new TreeMap<>(placeholders);
-        this.placeholders.put("$", "run" + RUNS.incrementAndGet() + "/");
+        String run = "run" + RUNS.incrementAndGet();
+        this.placeholders.put("$", run + "/");
+        this.placeholders.put("%RUN", run);
     }
 
     /** The first step with a wrong result; later ones were left out. */
@@ -149,7 +151,7 @@ final class SituationRun implements AutoCloseable {
             case "relay" -> relay.plan(fields);
             case "level" -> relay.pretendLevel(fields.get("level").getAsInt());
             case "use" -> used = fields;
-            case "unlist" -> relay.unlist(fields.get("bucket").getAsString());
+            case "unlist" -> relay.unlist(fields.get("bucket").getAsString(), fields.has("predecessor"));
             case "reverse" -> relay.reverseOwners();
             case "hide" -> relay.hideNodes();
             case "pass" -> relay.pass(fields);
