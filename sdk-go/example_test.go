@@ -192,6 +192,23 @@ func ExampleBucket_GetMany() {
 	fmt.Println(len(found), "profiles")
 }
 
+func ExampleBucket_Query() {
+	messages := client.Bucket("messages")
+	if err := messages.Put(ctx, "gopher-chat/000042", "hello"); err != nil {
+		log.Fatal(err)
+	}
+	var keys []string
+	for entry, err := range messages.Query(ctx, "gopher-chat/", quorate.QueryOptions{Reverse: true, Limit: 20}) {
+		if err != nil {
+			log.Fatal(err)
+		}
+		keys = append(keys, entry.Key)
+	}
+	if err := messages.DeleteMany(ctx, keys...); err != nil {
+		log.Fatal(err)
+	}
+}
+
 func ExampleBucket_Scan() {
 	for entry, err := range profiles.Scan(ctx, "gophers/") {
 		if err != nil {
