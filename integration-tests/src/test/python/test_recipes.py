@@ -149,6 +149,14 @@ class RecipesTest(unittest.TestCase):
             self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
         self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), ([], ["frank"]))
 
+    def test_a_customer_without_a_city_can_move_also_at_a_second_attempt(self) -> None:
+        recipes.customers.put("grace", {"name": "Grace"})
+        with mock.patch.object(type(recipes.customers), "read", side_effect=SystemExit):
+            self.assertRaises(SystemExit, recipes.move, "grace", "Lima")
+        self.assertEqual(recipes.customers_in("Lima"), [])
+        recipes.move("grace", "Lima")
+        self.assertEqual((recipes.customers_in("Lima"), recipes.customers.get("grace")["name"]), (["grace"], "Grace"))
+
     def test_concurrent_and_repeated_transfers_overdraw_no_account(self) -> None:
         recipes.Ledger("club").transfer("deposit", None, "alice", 30)
         paid = at_once(10, lambda number: recipes.Ledger("club").transfer(f"fee {number % 5}", "alice", "bob", 10))
