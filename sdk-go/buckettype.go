@@ -16,6 +16,8 @@ const (
 	typeLinearizable = "linearizable"
 	typeCounter      = "counter"
 	typeSet          = "set"
+	// typeUnknown stands for every type of a later release.
+	typeUnknown = "unknown"
 )
 
 // typeOf returns an empty string if this ring does not know the bucket yet.
@@ -25,6 +27,8 @@ func (r *ring) typeOf(bucketName string) string {
 		return ""
 	}
 	switch bucket.GetType() {
+	case kvpb.BucketType_BUCKET_TYPE_UNSPECIFIED, kvpb.BucketType_BUCKET_TYPE_SIBLINGS:
+		return typeSiblings
 	case kvpb.BucketType_BUCKET_TYPE_LATEST:
 		return typeLatest
 	case kvpb.BucketType_BUCKET_TYPE_LINEARIZABLE:
@@ -34,7 +38,7 @@ func (r *ring) typeOf(bucketName string) string {
 	case kvpb.BucketType_BUCKET_TYPE_SET:
 		return typeSet
 	}
-	return typeSiblings
+	return typeUnknown
 }
 
 // demand names a call that the client composes of gets and puts, and the types that can serve it.

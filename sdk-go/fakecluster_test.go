@@ -194,6 +194,7 @@ func (f *fakeCluster) topology() *kvpb.Topology {
 		typeLinearizable: kvpb.BucketType_BUCKET_TYPE_LINEARIZABLE,
 		typeCounter:      kvpb.BucketType_BUCKET_TYPE_COUNTER,
 		typeSet:          kvpb.BucketType_BUCKET_TYPE_SET,
+		"future":         99,
 	} {
 		topology.Buckets = append(topology.Buckets, &kvpb.Topology_Bucket{Name: name, N: 3, Type: kind})
 	}

@@ -161,6 +161,7 @@ func TestPutsThatAreNotPlainStaySingle(t *testing.T) {
 		"linearizable": {typeLinearizable, Options{}},
 		"a counter":    {typeCounter, Options{}},
 		"a set":        {typeSet, Options{}},
+		"a later type": {"future", Options{}},
 		"a context":    {typeSiblings, Options{Context: []byte("seen")}},
 		"if current":   {typeSiblings, Options{IfCurrent: true}},
 		"if absent":    {typeSiblings, Options{IfAbsent: true}},

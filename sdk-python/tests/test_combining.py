@@ -57,6 +57,12 @@ class PutTest(VirtualTestCase):
             await asyncio.gather(*(bucket.put("key", value) for value in "abc"))
         self.assertEqual(self.sent(), "abc" * 2)
 
+    async def test_a_type_of_a_later_release_gets_all_puts_and_no_update(self) -> None:
+        future = self.client.bucket("future")
+        await asyncio.gather(*(future.put("key", value) for value in "abc"))
+        self.assertEqual(await outcomes(future.update("key", lambda _: "d")), ["WRONG_BUCKET_TYPE"])
+        self.assertEqual(self.sent(), "abc")
+
     async def test_a_group_frees_its_lane_when_all_its_callers_are_cancelled(self) -> None:
         await self.connected()
         self.a.work_seconds = 1

@@ -175,6 +175,7 @@ class VirtualTestCase(unittest.TestCase):
             topology.nodes.add(client_address=member.name)
         for name, bucket_type in TYPES.items():
             topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=3, type=bucket_type)
+        topology.buckets.add(name="future", id=len(topology.buckets) + 1, n=3, type=99)  # A later release may have this type.
         return VirtualConnection(node, topology)
 
     async def connected(self) -> None:

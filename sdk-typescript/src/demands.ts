@@ -21,7 +21,7 @@ const INSTEAD_OF_UPDATE: Partial<Record<BucketType, string>> = {
 
 export function wrongType({ bucket, key }: Scope, type: BucketType, demand: Demand): QuorateError {
   const { call, types } = demand;
-  const instead = demand === UPDATE ? `${INSTEAD_OF_UPDATE[type]} here, or ` : '';
+  const instead = demand === UPDATE && type in INSTEAD_OF_UPDATE ? `${INSTEAD_OF_UPDATE[type]} here, or ` : '';
   const fitting = types.join(' or ');
   const problem = `bucket ${bucket} has the type ${type}, which cannot serve ${call}`;
   const message = `${problem}; nothing was written; use ${instead}a bucket of the type ${fitting}`;

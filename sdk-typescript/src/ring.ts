@@ -3,9 +3,12 @@ import { BucketType as WireType } from './generated/quorate/kv/v1/types.js';
 import { type HashedBucket, slot } from './hash.js';
 import type { Node } from './transport/node.js';
 
-export type BucketType = 'siblings' | 'latest' | 'linearizable' | 'counter' | 'set';
+/** Every type of a later release is `unknown`. */
+export type BucketType = 'siblings' | 'latest' | 'linearizable' | 'counter' | 'set' | 'unknown';
 
 const TYPES: Partial<Record<WireType, BucketType>> = {
+  [WireType.UNSPECIFIED]: 'siblings',
+  [WireType.SIBLINGS]: 'siblings',
   [WireType.LATEST]: 'latest',
   [WireType.LINEARIZABLE]: 'linearizable',
   [WireType.COUNTER]: 'counter',
@@ -69,7 +72,7 @@ export class Ring {
 
   typeOf(name: string): BucketType | undefined {
     const bucket = this.buckets.get(name);
-    return bucket && (TYPES[bucket.type] ?? 'siblings');
+    return bucket && (TYPES[bucket.type] ?? 'unknown');
   }
 
   /** Returns the key's preference list, which is empty if this ring does not know the bucket. */

@@ -133,9 +133,9 @@ export class Store implements SharedWriter {
   /** Each linearizable put needs a version of its own, and a node may refuse the value of a counter or a set. */
   contextBeforePuts(scope: Scope): Uint8Array | undefined {
     const type = this.session.ring.typeOf(scope.bucket);
-    if (type === 'counter' || type === 'set') return undefined;
+    if (type !== 'siblings' && type !== 'latest') return undefined;
     const context = this.session.contexts.get(scope);
-    return type && type !== 'linearizable' && context?.length ? context : undefined;
+    return context?.length ? context : undefined;
   }
 
   sharedPut(scope: Scope, value: Uint8Array, context: Uint8Array): Unreported<WriteResult> {

@@ -51,7 +51,8 @@ void test('a put that a node may refuse for its size is not skipped', async (con
   assert.deepEqual(sent(), ['1', large, '5']);
 });
 
-for (const [type, bucket] of Object.entries({ linearizable: 'names', counter: 'views', set: 'carts' })) {
+const UNCOMBINED = { linearizable: 'names', counter: 'views', set: 'carts', future: 'future' };
+for (const [type, bucket] of Object.entries(UNCOMBINED)) {
   void test(`puts in a ${type} bucket are never combined`, async (context) => {
     const { put, sent } = await writing(context, bucket);
     await Promise.all(['1', '2', '3'].map((value) => put(value)));

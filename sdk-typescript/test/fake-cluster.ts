@@ -74,6 +74,7 @@ export function topologyOf(addresses: readonly string[]) {
         type: type && `BUCKET_TYPE_${type}`,
       })),
       { name: 'single', id: 9, n: 1 },
+      { name: 'future', id: 10, n: addresses.length, type: 99 },
     ],
   };
 }

@@ -79,7 +79,7 @@ export class FakeNode extends EventEmitter {
     buckets: [
       { name: 'default', id: 0 },
       { name: 'other', id: 1 },
-    ] as { name: string; id: number; type?: string; n?: number; separator?: Buffer }[],
+    ] as { name: string; id: number; type?: string | number; n?: number; separator?: Buffer }[],
   };
   readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
 

@@ -133,9 +133,8 @@ def _start_group(session: Session, holder: _Write) -> bool:
 def _can_skip_puts(session: Session, target: Target) -> bool:
     """A skipped put returns the context of the write before, so there must be one. A linearizable put needs a version of its own."""
     bucket_type = session.state.ring.types.get(target.bucket)
-    if bucket_type in (BucketType.COUNTER, BucketType.SET):
-        return False  # A node checks the values of these types, and a put that it would refuse must not succeed.
-    return bucket_type not in (None, BucketType.LINEARIZABLE) and bool(session.state.contexts.get(target.bucket_key))
+    # A node may check the values of other types, and a put that it would refuse must not succeed.
+    return bucket_type in (BucketType.SIBLINGS, BucketType.LATEST) and bool(session.state.contexts.get(target.bucket_key))
 
 
 class _Group:

@@ -14,9 +14,12 @@ class BucketType(enum.StrEnum):
     LINEARIZABLE = "linearizable"
     COUNTER = "counter"
     SET = "set"
+    UNKNOWN = "unknown"  #: This stands for every type of a later release.
 
 
 _TYPES = {
+    pb.BUCKET_TYPE_UNSPECIFIED: BucketType.SIBLINGS,
+    pb.BUCKET_TYPE_SIBLINGS: BucketType.SIBLINGS,
     pb.BUCKET_TYPE_LATEST: BucketType.LATEST,
     pb.BUCKET_TYPE_LINEARIZABLE: BucketType.LINEARIZABLE,
     pb.BUCKET_TYPE_COUNTER: BucketType.COUNTER,
@@ -39,7 +42,7 @@ class Ring:
         self.level = topology.level
         self.hash_seed = topology.hash_seed
         self.buckets = {bucket.name: Placement(bucket.id, bucket.n, bucket.separator) for bucket in topology.buckets}
-        self.types = {bucket.name: _TYPES.get(bucket.type, BucketType.SIBLINGS) for bucket in topology.buckets}
+        self.types = {bucket.name: _TYPES.get(bucket.type, BucketType.UNKNOWN) for bucket in topology.buckets}
         self.linearizable = {name for name, kind in self.types.items() if kind is BucketType.LINEARIZABLE}
 
         members = [node.client_address for node in topology.nodes]

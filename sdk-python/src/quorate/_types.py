@@ -18,7 +18,7 @@ class Demand(NamedTuple):
     def refusal(self, target: Target, actual: BucketType) -> QuorateError:
         fitting = " or ".join(self.types)
         problem = f"bucket {target.bucket} has the type {actual}, which cannot serve {self.call}"
-        instead = f"{_INSTEAD_OF_UPDATE[actual]} here, or " if self is UPDATE else ""
+        instead = f"{_INSTEAD_OF_UPDATE[actual]} here, or " if self is UPDATE and actual in _INSTEAD_OF_UPDATE else ""
         error = target.error("WRONG_BUCKET_TYPE", f"{problem}; nothing was written; use {instead}a bucket of the type {fitting}")
         error.details = {"bucket": target.bucket, "type": str(actual), "call": self.call, "fitting_type": fitting}
         return error
