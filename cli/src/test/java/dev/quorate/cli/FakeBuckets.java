@@ -485,6 +485,9 @@ final class FakeBuckets implements AutoCloseable {
             throw FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered");
         }
         String bucket = request.getBucket();
+        if (bucket.equals("default")) {
+            throw FakeNode.refusal(Status.Code.FAILED_PRECONDITION, "WRONG_BUCKET_TYPE", "it has no separator");
+        }
         NavigableMap<String, List<Sibling>> ordered = request.getReverse() ? keys.descendingMap() : keys;
         List<String> left = (request.getAfter().isEmpty()
                         ? ordered

@@ -109,6 +109,14 @@ class GroupCommandsTest {
     }
 
     @Test
+    void aQueryThatTheBucketCannotServeIsNotOfferedAgain() {
+        Run run = kvctl("query a/");
+
+        assertThat(run.exitCode()).isEqualTo(6);
+        assertThat(run.err()).contains("WRONG_BUCKET_TYPE").doesNotContain(CONTINUE);
+    }
+
+    @Test
     void aQueryGoesOnAfterEmptyPages() {
         assertThat(kvctl("query a/ -b chats --start a/4 -c local-quorum"))
                 .isEqualTo(new Run(0, "a/4\tva/4\na/5\tva/5\n", ""));

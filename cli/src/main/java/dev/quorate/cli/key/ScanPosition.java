@@ -116,7 +116,9 @@ public final class ScanPosition implements AutoCloseable {
 
     /** The failure with the command that continues, unless that would fail in the same way. */
     public CommandFailure withCommand(CommandFailure failure) {
-        boolean lasting = failure.exitCode() == ExitCode.USAGE || failure.exitCode() == ExitCode.NOT_FOUND;
+        boolean lasting = failure.exitCode() == ExitCode.USAGE
+                || failure.exitCode() == ExitCode.NOT_FOUND
+                || (failure.exitCode() == ExitCode.PRECONDITION && !takesTokens);
         String nextStep = failure.nextStep();
         if (failure.exitCode() == ExitCode.USAGE && takesTokens && !token.isEmpty()) {
             nextStep = "a token is valid only with the cluster, bucket and options of the run that printed it; without "
