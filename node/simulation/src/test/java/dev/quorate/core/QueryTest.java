@@ -16,10 +16,13 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.Quorums;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.runtime.Capacity;
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -375,6 +379,29 @@ class QueryTest {
 
         assertThat(world.all(world.d, new Asked())).isEqualTo(keys(1, 4));
         assertThat(world.count("query_gets_total")).isEqualTo(1);
+    }
+
+    /** The added owners serve no pages yet, so the word of all that do says nothing about what later reads will find. */
+    @Test
+    void whileReplicasAreRaisedBlockingRepairReadsEveryKey() {
+        Quorums two = new Quorums(2, 2, 2);
+        world = new QueryWorld();
+        world.changeBuckets(catalog -> catalog.withBuckets(catalog.buckets().stream()
+                .map(bucket -> bucket.isGrouped() ? bucket.withQuorums(2, 2, 2) : bucket)
+                .toList()));
+        world.put(keys(1, 3), "v");
+        assertThat(world.all(world.a, new Asked().blockingRepair())).isEqualTo(keys(1, 3));
+        assertThat(world.count("query_gets_total")).isZero();
+
+        world.hold(message -> message.request() instanceof PeerRequest.SyncRange);
+        TreeMap<Integer, Growth.Raise> raises = new TreeMap<>();
+        raises.put(QueryWorld.key(GROUP).bucketId(), new Growth.Raise(two, new Quorums(3, 2, 2)));
+        long epoch = world.cluster.committedRing().version().epoch() + 1;
+        world.cluster.commit(edit -> edit.growth(new Growth(Growth.GrowthPhase.COPYING, epoch, 3, raises, 0)));
+        world.cluster.allAdoptTheRing();
+
+        assertThat(world.all(world.a, new Asked().blockingRepair())).isEqualTo(keys(1, 3));
+        assertThat(world.count("query_gets_total")).isEqualTo(3);
     }
 
     @Test

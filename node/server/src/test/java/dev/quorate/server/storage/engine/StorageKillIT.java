@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +41,16 @@ class StorageKillIT {
     @TempDir
     Path directory;
 
+    @TempDir
+    Path logs;
+
     private int format = Feature.LATEST_LEVEL;
+
+    /** Into the test's report. A child that inherited the stream would write past it, to the console. */
+    @AfterEach
+    void printTheLogOfTheWriters() throws IOException {
+        System.out.print(Files.readString(logs.resolve("writer.log")));
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {Feature.FIRST_LEVEL, Feature.LATEST_LEVEL})
@@ -160,7 +171,8 @@ class StorageKillIT {
                 directory.toString(),
                 Integer.toString(format)));
         return new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        logs.resolve("writer.log").toFile()))
                 .start();
     }
 
