@@ -34,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueryCallTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String SERVED = "quorate_client_shortcut_calls_total";
+    private static final String PASSED_ON = "quorate_client_shortcut_misses_total";
 
     private LocalNodes nodes;
     private StatusRuntimeException belowItsLevel;
@@ -108,13 +110,16 @@ class QueryCallTest {
                 .setLimit(-1)
                 .setOptions(ReadOptions.newBuilder().setMode(Mode.MODE_SLOPPY))
                 .build();
-        double missesBefore = nodes.metric(1, "quorate_client_shortcut_misses_total");
+        double served = nodes.metric(1, SERVED);
 
-        QueryResponse page = kv().query(request);
-        assertThat(nodes.metric(1, "quorate_client_shortcut_misses_total")).isEqualTo(missesBefore);
+        // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
+        QueryResponse page = await().pollInterval(Duration.ofMillis(1))
+                .atMost(PATIENCE)
+                .until(() -> kv().query(request), any -> nodes.metric(1, SERVED) > served);
+        double passedOn = nodes.metric(1, PASSED_ON);
 
         assertThat(kv().withCompression("gzip").query(request)).isEqualTo(page);
-        assertThat(nodes.metric(1, "quorate_client_shortcut_misses_total")).isEqualTo(missesBefore + 1);
+        assertThat(nodes.metric(1, PASSED_ON)).isEqualTo(passedOn + 1);
         assertThat(keys(page)).containsExactly("chat7/2", "chat7/3");
         assertThat(page.getEntries(0).getSiblingsList()).isEmpty();
     }
