@@ -280,6 +280,22 @@ class AntiEntropyTest {
     }
 
     @Test
+    void aBusyNodeRepairsAtATenthOfTheRate() {
+        String[] keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new);
+        missedBy(3, keys);
+        IntStream.rangeClosed(1, 3).forEach(node -> cluster.node(node).storage.load = 80);
+
+        cluster.pass(Duration.ofMinutes(1));
+
+        assertThat(records(3)).isEqualTo(keys.length);
+        long delayNanos = IntStream.rangeClosed(1, 3)
+                .mapToLong(node -> cluster.node(node).count("throttle_repair_delay_nanos_total"))
+                .sum();
+        // The keys cost 200 ms, in place of 20. The last few do not add up to a delay.
+        assertThat(Duration.ofNanos(delayNanos)).isGreaterThan(Duration.ofMillis(150));
+    }
+
+    @Test
     void equalReplicasExchangeRootsOnly() {
         for (int i = 0; i < 50; i++) {
             assertThat(cluster.write(new NodeId(1), put("k" + i, "v", Bytes.EMPTY)))

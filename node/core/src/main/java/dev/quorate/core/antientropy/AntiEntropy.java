@@ -43,8 +43,9 @@ public final class AntiEntropy {
 
     private static final int MAX_DOUBLINGS = 20;
 
-    /** A busy node keeps this share of the rates of recovery. */
-    private static final double MINIMUM_SHARE = 0.25;
+    // A busy node keeps these shares of its rates. Reads wait for a recovery, but not for a repair.
+    private static final double RECOVERY_SHARE = 0.25;
+    private static final double REPAIR_SHARE = 0.1;
 
     private final ExchangeSide side;
     private final LocalReplica local;
@@ -82,15 +83,14 @@ public final class AntiEntropy {
         this.node = local.node();
         this.hintsBeginAfter = hintsBeginAfter;
         this.hintBacklog = hintBacklog;
-        double keys = local.range().share(config.keysPerSecond());
-        double bytes = (double) local.range().share(config.bytesPerSecond());
-        throttle.limit(BackgroundActivity.REPAIR, RateRange.fixed(keys), RateRange.fixed(bytes));
-        double recoveryKeys = local.range().share(config.recoveryKeysPerSecond());
-        double recoveryBytes = (double) local.range().share(config.recoveryBytesPerSecond());
+        throttle.limit(
+                BackgroundActivity.REPAIR,
+                rates(config.keysPerSecond(), REPAIR_SHARE),
+                rates(config.bytesPerSecond(), REPAIR_SHARE));
         throttle.limit(
                 BackgroundActivity.RECOVERY,
-                new RateRange(MINIMUM_SHARE * recoveryKeys, recoveryKeys),
-                new RateRange(MINIMUM_SHARE * recoveryBytes, recoveryBytes));
+                rates(config.recoveryKeysPerSecond(), RECOVERY_SHARE),
+                rates(config.recoveryBytesPerSecond(), RECOVERY_SHARE));
         this.responder = new ExchangeResponder(local, side.tree());
         this.scrub = new Scrub(side, this::repairSoon);
         Duration fine = side.config().interval().dividedBy(4);
@@ -105,6 +105,12 @@ public final class AntiEntropy {
         this.pulled = metrics.counter("anti_entropy_keys_pulled_total", "Records fetched from peers");
         this.pushed = metrics.counter("anti_entropy_keys_pushed_total", "Records sent to peers");
         metrics.gauge("anti_entropy_exchanges_under_way", "Current exchanges", () -> underWay);
+    }
+
+    /** This loop's part of a rate of the node. */
+    private RateRange rates(long ofNode, double shareWhenBusy) {
+        double maximum = (double) local.range().share(ofNode);
+        return new RateRange(shareWhenBusy * maximum, maximum);
     }
 
     /** Finds the peers that share slots with this node in the present ring. The state of known peers is kept. */

@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param retry after an exchange that was not completed
  * @param callTimeout of one message
  * @param sessions exchanges that this node leads at a time
- * @param keysPerSecond compared, over all exchanges that this node leads
+ * @param keysPerSecond compared, over all exchanges that this node leads; a busy node keeps a tenth of it
  * @param bytesPerSecond of records fetched or sent by them
  * @param scrubPeriod in which every record is read and every leaf is computed once
  * @param recoveryKeysPerSecond replaces {@code keysPerSecond} while reads wait for the exchanges; a busy node keeps a quarter of it
