@@ -219,6 +219,18 @@ class QueryTest {
     }
 
     @Test
+    void anOwnerReadsFewLargeValuesThatItsAnswerHasNoRoomFor() {
+        world = new QueryWorld();
+        world.put(keys(1, 130), "v".repeat(10_000));
+
+        assertThat(world.all(world.a, new Asked().keysOnly())).isEqualTo(keys(1, 130));
+
+        // In each step, two owners look up one record too many.
+        assertThat(world.count("query_entries_read_total"))
+                .isLessThanOrEqualTo(2 * (130 + world.count("query_steps_total")));
+    }
+
+    @Test
     void theFramingOfTinyItemsCountsTowardsTheSizeOfAPage() {
         world = new QueryWorld(BucketType.SET);
         List<Bytes> items =
@@ -428,6 +440,20 @@ class QueryTest {
         assertThat(world.cluster.node(world.a).count("query_replica_pages_refused_total"))
                 .isEqualTo(1);
         assertThat(world.cluster.node(world.a).count("records_rescued_total")).isEqualTo(1);
+    }
+
+    @Test
+    void aRecordThatAllOwnersHoldDamagedIsReportedAsAGetReportsIt() {
+        world = new QueryWorld();
+        world.put(keys(1, 3), "v");
+        List.of(world.a, world.b, world.c)
+                .forEach(owner -> world.cluster.node(owner).storage.damageData());
+
+        CompletableFuture<Result<QueryAnswer>> query = world.begin(world.d, new Asked());
+        world.cluster.pass(Duration.ofSeconds(1));
+
+        assertThat(query).as("long before its deadline").isCompleted();
+        assertThat(world.failure(query).kind()).isEqualTo(Failure.Kind.RECORD_CORRUPT);
     }
 
     @Test

@@ -27,8 +27,11 @@ import org.jspecify.annotations.Nullable;
  * each page as for a get, so no throttle delays it. Confined to the event loop.
  */
 public final class QueryPages {
-    /** Look-ups that wait for the disk together. More would read many large records that the page has no room for. */
+    /** Look-ups that wait for the disk together. */
     private static final int LOOK_UPS_AT_ONCE = 16;
+
+    /** The same before any record has shown its size. More would read many large records that the page has no room for. */
+    private static final int FIRST_LOOK_UPS = 4;
 
     private final LocalReplica local;
     private final NodeContext node;
@@ -114,7 +117,7 @@ public final class QueryPages {
         }
 
         private void lookUp() {
-            int count = Math.min(LOOK_UPS_AT_ONCE, sortKeys.size() - passed);
+            int count = Math.min(nextLookUps(), sortKeys.size() - passed);
             if (count == 0) {
                 // Entries may lack their records, so only the listing knows where the range ends (queries.md Q3).
                 complete(listedTo);
@@ -136,6 +139,15 @@ public final class QueryPages {
                     }
                 });
             }
+        }
+
+        /** As many as will fill the page if the records are like the earlier ones, and at least one. */
+        private int nextLookUps() {
+            if (bytes == 0) {
+                return FIRST_LOOK_UPS;
+            }
+            long fitting = (ScanPages.PAGE_BYTES - bytes) * passed / bytes;
+            return (int) Math.max(1, Math.min(LOOK_UPS_AT_ONCE, fitting));
         }
 
         private void take(Key[] keys, KeyHash[] hashes, Lookup[] lookups) {

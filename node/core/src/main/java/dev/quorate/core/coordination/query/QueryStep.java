@@ -287,7 +287,8 @@ final class QueryStep {
             return Failure.of(Failure.Kind.OVERLOADED)
                     .with("cause", overloaded + " of the replicas " + owners + " are too busy for a query");
         }
-        if (damaged.size() == owners.size()) {
+        // The step ends as soon as its quorum is out of reach, so the last owners may not have answered.
+        if (pages.isEmpty() && owners.size() - damaged.size() < required) {
             return Failure.of(Failure.Kind.RECORD_CORRUPT)
                     .with("nodes", damaged)
                     .with("cause", "the query could miss keys");
