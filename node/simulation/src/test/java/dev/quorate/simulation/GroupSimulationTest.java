@@ -51,7 +51,7 @@ class GroupSimulationTest {
                 .isZero();
         if (Seeds.runsAllSeeds()) {
             assertThat(BucketType.values())
-                    .allSatisfy(type -> assertThat(counters.get("sim_grouped_" + type.text() + "_writes_total"))
+                    .allSatisfy(type -> assertThat(counters.get("sim_queries_of_" + type.text() + "_total"))
                             .isPositive());
             assertThat(counters)
                     .extractingByKeys(

@@ -1,17 +1,15 @@
 package dev.quorate.simulation.plan;
 
-import dev.quorate.core.ring.BucketType;
-import dev.quorate.simulation.workload.GroupWorkload;
-import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimLoops;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes the plans of {@code kvctl sim groups}: those of the other simulations in turn, always with a separator in buckets of all types. */
+/** Makes the plans of {@code kvctl sim groups}: those of the other simulations in turn, always with a separator and with clients that query. */
 public final class GroupPlans {
     private static final int SOURCES = 9;
+    private static final int QUERIED_TYPES = 3;
 
     private GroupPlans() {}
 
@@ -32,13 +30,7 @@ public final class GroupPlans {
             case 7 -> PlanGenerator.withLoops(DamagePlans.plan(seed), mostLoops);
             default -> MixedPlans.plan(seed, random.pick(mixturesAtTheLatestLevel()), mostLoops);
         };
-        List<BucketType> types = new ArrayList<>(List.of(BucketType.values()));
-        if (RegisterPlans.losesDisks(plan.first())) {
-            types.remove(BucketType.LINEARIZABLE);
-        }
-        List<Moment> steps = Moment.scatter(
-                random, random.between(60, 150), plan.first().setup().chaosNanos());
-        return QueryPlans.addTo(plan.withGrouping(Grouping.always(seed)).plus(new GroupWorkload(types, steps)));
+        return QueryPlans.addTo(plan.withGrouping(Grouping.always(seed)), QUERIED_TYPES);
     }
 
     private static List<MixedPlans.Mixture> mixturesAtTheLatestLevel() {

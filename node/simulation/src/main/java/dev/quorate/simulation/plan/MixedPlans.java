@@ -15,6 +15,8 @@ import java.util.List;
 
 /** Makes the plans of {@code kvctl sim mixed}, in which features meet that the other generators try one at a time. */
 public final class MixedPlans {
+    private static final int QUERIED_TYPES = 2;
+
     /** What meets in a plan. The seeds take turns. */
     public enum Mixture {
         /** A minority of wrong clocks, with expiry, collection, all bucket types, feeds, and often a link. */
@@ -58,7 +60,7 @@ public final class MixedPlans {
     }
 
     public static Plan plan(long seed, Mixture mixture, int mostLoops) {
-        return QueryPlans.addTo(new MixedPlans(seed, mostLoops).of(mixture));
+        return QueryPlans.addTo(new MixedPlans(seed, mostLoops).of(mixture), QUERIED_TYPES);
     }
 
     private Plan of(Mixture mixture) {

@@ -12,13 +12,14 @@ import java.util.List;
 
 /** Adds clients that query groups to the plans of other generators. */
 final class QueryPlans {
-    /** Few types in one run, so that the steps meet in their groups. */
-    private static final int TYPES_OF_A_RUN = 2;
-
     private QueryPlans() {}
 
-    /** Leaves a plan as it is if it has such clients, if its buckets have no separator, or if all its clocks go wrong, by which values expire early or late. */
-    static Plan addTo(Plan plan) {
+    /**
+     * Leaves a plan as it is if it has such clients, if its buckets have no separator, or if all its clocks go wrong, by which values expire early or late.
+     *
+     * @param typeCount how many bucket types the seed chooses. Each gets a group, and makes the run longer
+     */
+    static Plan addTo(Plan plan, int typeCount) {
         ClusterSpec first = plan.first();
         boolean hasThem = plan.workloads().stream().anyMatch(QueryWorkload.class::isInstance);
         if (hasThem || !plan.grouping().isOn() || first.has(Fault.Kind.ALL_CLOCKS_WRONG)) {
@@ -31,11 +32,13 @@ final class QueryPlans {
                 || first.grows() && first.firstReplicas().ring() == 1) {
             types.remove(BucketType.LINEARIZABLE);
         }
-        while (types.size() > TYPES_OF_A_RUN) {
+        while (types.size() > typeCount) {
             types.remove(random.nextInt(types.size()));
         }
-        List<Moment> steps =
-                Moment.scatter(random, random.between(80, 200), first.setup().chaosNanos());
+        List<Moment> steps = Moment.scatter(
+                random,
+                random.between(40 * typeCount, 100 * typeCount),
+                first.setup().chaosNanos());
         return plan.plus(new QueryWorkload(types, random.pick(List.of(Bucket.Repair.values())), steps));
     }
 }

@@ -147,6 +147,7 @@ final class QueryingClient {
                 ask(resume, 1);
             } else {
                 stage.calls().met(reverse ? "queries_backwards" : "queries_forwards");
+                stage.calls().met("queries_of_" + bucket.type().text());
                 unfinishedAtRest -= atRest ? 1 : 0;
             }
         }
