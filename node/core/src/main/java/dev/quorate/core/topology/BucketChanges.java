@@ -58,10 +58,8 @@ final class BucketChanges {
                 Bucket settings = present.withFeed(ChangeFeed.of(present.feed().retentionSeconds()))
                         .withType(present.type(), Math.min(present.firstVersion(), asked.firstVersion()))
                         .withShareGroup(asked.shareGroup());
-                return settings.equals(keepsId ? asked : asked.withId(present.id()))
-                        ? Step.Done.INSTANCE
-                        : refused("bucket " + asked.name()
-                                + " exists with other settings; see 'kvctl bucket ls' and 'kvctl bucket set'");
+                Bucket wanted = keepsId ? asked : asked.withId(present.id());
+                return settings.equals(wanted) ? Step.Done.INSTANCE : refused(BucketMismatch.explain(settings, wanted));
             }
             if (keepsId && catalog.wasUsed(asked.id())) {
                 return refused("id " + asked.id() + " belongs to another bucket, or to a dropped one; "

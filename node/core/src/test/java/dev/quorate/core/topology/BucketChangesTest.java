@@ -99,7 +99,7 @@ class BucketChangesTest {
                 .as("the same request again")
                 .isEqualTo(Step.Done.INSTANCE);
         assertThat(refusal(changes.create(linearizable("friday", 92 * STEP), false)))
-                .contains("other settings");
+                .contains("other settings", "its versions begin at " + 91 * STEP);
     }
 
     @Test
@@ -154,6 +154,41 @@ class BucketChangesTest {
 
     private void drop(String name) {
         commit(changes.drop(name, ring.buckets().named(name).id()));
+    }
+
+    @Test
+    void creatingAnExistingBucketAdvisesBucketSetOnlyIfThatCanChangeAllThatDiffers() {
+        Bucket plain = new Bucket("carts", 7, 2, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN);
+        Bucket present = plain.withSeparator(Bytes.utf8("/"));
+        commit(changes.create(present, true));
+        Bucket shortLived = new Bucket(
+                "carts",
+                7,
+                2,
+                2,
+                2,
+                plain.blindWrites(),
+                plain.readMode(),
+                plain.writeMode(),
+                plain.readRepair(),
+                Bytes.EMPTY,
+                60,
+                60);
+
+        assertThat(refusal(changes.create(present.withQuorums(3, 1, 3), true))).contains("'kvctl bucket set'");
+        assertUnchangeable(plain.withQuorums(2, 1, 2), "its separator is '/', not none");
+        assertUnchangeable(plain.withSeparator(Bytes.utf8("\t")), "its separator is '/', not 0x09");
+        assertUnchangeable(present.withType(BucketType.SET, 0), "its type is siblings, not set");
+        assertUnchangeable(present.withId(8), "its id is 7, not 8");
+        assertUnchangeable(present.withDictionary(Bytes.utf8("words")), "it has no dictionary");
+        assertUnchangeable(present.withQuorums(1, 1, 1), "its n is 2, not 1, and can only be raised");
+        assertUnchangeable(shortLived, "its separator is '/', not none; its longest life is none, not 60 s");
+    }
+
+    private void assertUnchangeable(Bucket asked, String differences) {
+        assertThat(refusal(changes.create(asked, true)))
+                .contains("cannot be changed: " + differences + ". ", "another name")
+                .doesNotContain("bucket set");
     }
 
     @Test
