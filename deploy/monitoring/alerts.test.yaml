@@ -275,7 +275,7 @@ tests:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
               summary: a cannot repair its index of sort keys, and answers no queries of some partition keys.
-              next: kvctl repair status
+              next: kvctl cluster status
   - interval: 1m
     input_series:
       - {series: 'quorate_defects_total{job="quorate", instance="a"}', values: 0 0 0}

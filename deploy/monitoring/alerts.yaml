@@ -124,7 +124,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot repair its index of sort keys, and answers no queries of some partition keys."
-          next: kvctl repair status
+          next: kvctl cluster status
       - alert: QuorateKeysLost
         expr: quorate_lost_slots + quorate_lost_records > 0
         labels: {severity: critical}

@@ -153,7 +153,9 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
     @Test
     @Order(4)
-    void anUnlistedLeafIsAProblemOnThePage() throws InterruptedException {
+    void anUnlistedLeafIsAProblemOnThePageWhichPointsToTheStatusThatExplainsIt() throws InterruptedException {
+        assertThat(warnings()).noneMatch(warning -> warning.contains("answers no queries"));
+
         nodes.node(1)
                 .withCore(core ->
                         core.shard().replica().node().metrics().gauge("order_leaves_unlisted", "Leaves", () -> 1));
@@ -162,7 +164,11 @@ class GroupMonitoringTest extends SingleNodeFixture {
                 .untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
                                 .getLoad(GetLoadRequest.getDefaultInstance())
                                 .getProblemsList())
-                        .anyMatch(problem -> problem.getText().contains("answers no queries")));
+                        .anyMatch(problem -> problem.getText().contains("answers no queries")
+                                && problem.getNext().equals("kvctl cluster status")));
+        assertThat(warnings())
+                .anyMatch(
+                        warning -> warning.matches(".*answers no queries.* left to repair: 1\\. .*start the nodes.*"));
     }
 
     private List<String> warnings() {

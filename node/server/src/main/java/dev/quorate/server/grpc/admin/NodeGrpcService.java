@@ -28,6 +28,7 @@ import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.monitoring.ClockMessages;
+import dev.quorate.server.grpc.monitoring.DamagedIndex;
 import dev.quorate.server.grpc.monitoring.LargeGroups;
 import dev.quorate.server.grpc.monitoring.LoopFitness;
 import dev.quorate.server.grpc.monitoring.VotingProblem;
@@ -130,6 +131,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             response.setLoss(RepairGrpcService.loss(loss));
         }
         addStorage(response, stored);
+        DamagedIndex.warning(metrics).ifPresent(response::addStorageWarnings);
         LargeGroups.warning(metrics).ifPresent(response::addStorageWarnings);
         VotingProblem.of(core.whole().topology())
                 .ifPresent(problem -> response.setVotingProblem(problem.withNextStep()));

@@ -162,11 +162,7 @@ public final class NodeReport {
                     "Keys without another replica were damaged, and fail until you accept their loss.",
                     "kvctl repair status"));
         }
-        if (metrics.value("order_leaves_unlisted") > 0) {
-            load.addProblems(Overview.condition(
-                    "After damage, the node answers no queries of some partition keys until it has repaired its index.",
-                    "kvctl repair status"));
-        }
+        DamagedIndex.problem(metrics).ifPresent(load::addProblems);
         if (recovering) {
             load.addProblems(Overview.condition(
                     "The node is restoring its data from the others. Do not stop any of them.", "kvctl repair status"));
