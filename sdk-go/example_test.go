@@ -197,16 +197,17 @@ func ExampleBucket_Query() {
 	if err := messages.Put(ctx, "gopher-chat/000042", "hello"); err != nil {
 		log.Fatal(err)
 	}
-	var keys []string
 	for entry, err := range messages.Query(ctx, "gopher-chat/", quorate.QueryOptions{Reverse: true, Limit: 20}) {
 		if err != nil {
 			log.Fatal(err)
 		}
-		keys = append(keys, entry.Key)
+		fmt.Println(entry.Key)
 	}
-	if err := messages.DeleteMany(ctx, keys...); err != nil {
+	deleted, err := messages.DeleteRange(ctx, "gopher-chat/", quorate.QueryOptions{End: "gopher-chat/000100"})
+	if err != nil {
 		log.Fatal(err)
 	}
+	fmt.Println(deleted, "messages deleted")
 }
 
 func ExampleBucket_Scan() {

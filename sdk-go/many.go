@@ -36,28 +36,9 @@ func (b Bucket[T]) PutMany(ctx context.Context, values map[string]T) error {
 }
 
 // DeleteMany deletes keys concurrently. Each key succeeds or fails alone, as in [Bucket.PutMany].
-//
-// This is how the keys of a [Bucket.Query] are deleted. So in a bucket of siblings with a separator, a key
-// whose delete does not report [Report.Overwrote] is read, and what it still holds is deleted too.
+// For the keys of a query, use [Bucket.DeleteRange].
 func (b Bucket[T]) DeleteMany(ctx context.Context, keys ...string) error {
-	return forEachKey(keys, func(key string) error { return b.deleteWholly(ctx, key) })
-}
-
-func (b Bucket[T]) deleteWholly(ctx context.Context, key string) error {
-	response, err := b.delete(ctx, key)
-	if err != nil || response.GetReport().GetOverwrote() {
-		return err
-	}
-	o, ring := b.options, b.client.ring.Load()
-	plain := o.Context == nil && !o.IfAbsent && !o.IfCurrent && !b.codec.merges()
-	if !plain || !ring.hasSeparator(b.name) || ring.typeOf(b.name) != typeSiblings {
-		return nil
-	}
-	// The values stay bytes, so that neither a conflict nor the codec can fail.
-	anyValue := Bytes()
-	anyValue.Resolve = Latest
-	_, _, err = NewBucket(b.client, b.name, anyValue).With(o).update(ctx, key, func([]byte) ([]byte, error) { return nil, ErrDelete })
-	return err
+	return forEachKey(keys, func(key string) error { return b.Delete(ctx, key) })
 }
 
 func forEachKey(keys []string, do func(key string) error) error {

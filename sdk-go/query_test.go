@@ -77,3 +77,34 @@ func TestAQueryWithInvalidOptionsSendsNothing(t *testing.T) {
 	expectRefusal(t, err, ReasonRequestInvalid)
 	expectRequests(t, requests)
 }
+
+func TestDeleteRangeUsesTheContextsOfTheQueryAndReadsAPartialKeyAgain(t *testing.T) {
+	deletes := make(chan string, 100)
+	node := fakeNode{describe: withSeparator}
+	node.query = func(request *kvpb.QueryRequest) (*kvpb.QueryResponse, error) {
+		entry := &kvpb.ScanResponse_Entry{Key: []byte("a/1"), Partial: true}
+		if !request.GetKeysOnly() {
+			entry.Context = []byte("listed")
+		}
+		return &kvpb.QueryResponse{Entries: []*kvpb.ScanResponse_Entry{entry}}, nil
+	}
+	node.perform = func(operation *kvpb.PipelineRequest_Operation, answer *kvpb.PipelineResponse_Outcome) {
+		if operation.GetGet() != nil {
+			rest := &kvpb.GetResponse{Siblings: []*kvpb.Sibling{{}, {}}, Context: []byte("read")}
+			answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: rest}
+			return
+		}
+		deletes <- string(operation.GetDelete().GetContext())
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Delete{Delete: &kvpb.DeleteResponse{}}
+	}
+	bucket := node.start(t, Config{})
+
+	_, err := bucket.With(Options{IfCurrent: true}).DeleteRange(t.Context(), "a/", QueryOptions{})
+	expectRefusal(t, err, ReasonRequestInvalid)
+	deleted, err := bucket.DeleteRange(t.Context(), "a/", QueryOptions{KeysOnly: true})
+	noError(t, err)
+	if deleted != 1 {
+		t.Errorf("got the count %d, want 1", deleted)
+	}
+	expectRequests(t, deletes, "listed", "read")
+}

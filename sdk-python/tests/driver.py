@@ -91,10 +91,13 @@ async def scan(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     return listed(step, entries) | {"position": cursor.position}
 
 
-async def query(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
+def range_of(step: dict[str, Any]) -> dict[str, Any]:
     bounds = {name: key_of(step, name) for name in ("start", "end", "after") if name in step}
-    shape = {"reverse": "reverse" in step, "limit": step.get("limit"), "keys_only": "keysOnly" in step, "page_size": step.get("pageSize")}
-    entries = bucket.query(key_of(step, "prefix"), **bounds, **shape, **options_of(step))
+    return {**bounds, "reverse": "reverse" in step, "limit": step.get("limit"), "page_size": step.get("pageSize")}
+
+
+async def query(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
+    entries = bucket.query(key_of(step, "prefix"), keys_only="keysOnly" in step, **range_of(step), **options_of(step))
     return listed(step, list(entries) if BLOCKING else [entry async for entry in entries])
 
 
@@ -184,6 +187,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             await call(bucket.put_many, step["values"], **options)
         case "deleteMany":
             await call(bucket.delete_many, step["keys"], **options)
+        case "deleteRange":
+            return {"deleted": await call(bucket.delete_range, key_of(step, "prefix"), **range_of(step), **options)}
         case "scan":
             return await scan(bucket, step)
         case "query":

@@ -4,12 +4,13 @@ from fake_node import PATIENCE_SECONDS, FakeNode
 
 import quorate
 from quorate import _messages as pb
+from quorate._many import MAX_AT_ONCE
 
 
-def page(*keys: bytes, resume_after: bytes = b"") -> pb.QueryResponse:
+def page(*keys: bytes, resume_after: bytes = b"", partial: bool = False) -> pb.QueryResponse:
     response = pb.QueryResponse(resume_after=resume_after)
     for key in keys:
-        response.entries.add(key=key, siblings=[pb.Sibling(value=b"value")])
+        response.entries.add(key=key, siblings=[pb.Sibling(value=b"value")], context=b"listed", partial=partial)
     return response
 
 
@@ -38,15 +39,29 @@ class QueryTest(unittest.TestCase):
         self.assertEqual([entry.key for entry in query], ["a/2"])
         self.assertEqual(self.node.queries[-1].after, b"a/1")
 
-    def test_a_query_can_feed_delete_many_which_deletes_what_a_plain_delete_may_have_left(self) -> None:
-        def keep_a_sibling(_: object) -> None:
-            if len(self.node.writes) == 1:
-                self.node.hold(b"a/\xff", b"\xff")
-
+    def test_a_query_can_feed_delete_many(self) -> None:
         self.node.pages = [page(b"a/\xff")]
-        self.node.before_answer = keep_a_sibling
         self.bucket.delete_many(entry.key for entry in self.bucket.query("a/", keys_only=True))
-        self.assertEqual([(write.key, write.context) for write in self.node.writes], [(b"a/\xff", b""), (b"a/\xff", b"read")])
+        self.assertEqual([(write.key, write.context) for write in self.node.writes], [(b"a/\xff", b"")])
+
+    def test_delete_range_uses_the_contexts_of_the_query_and_reads_a_partial_key_again(self) -> None:
+        self.node.pages = [page(b"a/1", resume_after=b"a/1"), page(b"a/\xff", partial=True)]
+        self.node.before_answer = lambda _: self.node.hold(b"a/\xff", b"\xff")
+        self.assertEqual(self.bucket.delete_range("a/"), 2)
+        deletes = sorted((write.key, write.context) for write in self.node.writes)
+        self.assertEqual(deletes, [(b"a/1", b"listed"), (b"a/\xff", b"listed"), (b"a/\xff", b"read")])
+
+    def test_delete_range_stops_after_the_batch_with_a_failure(self) -> None:
+        self.node.pages = [page(*(b"a/%03d" % number for number in range(MAX_AT_ONCE + 1)))]
+        self.node.refusals = ["INTERNAL"]
+        self.assertRaisesRegex(quorate.QuorateError, "INTERNAL", self.bucket.delete_range, "a/")
+        self.assertEqual(len(self.node.writes), MAX_AT_ONCE - 1)
+
+    def test_delete_range_refuses_what_would_widen_its_range_or_replace_its_contexts(self) -> None:
+        self.assertRaisesRegex(TypeError, "unknown option 'until'", self.bucket.delete_range, "a/", until="a/5")
+        self.assertRaisesRegex(quorate.QuorateError, "end is empty", self.bucket.delete_range, "a/", end="")
+        self.assertRaisesRegex(quorate.QuorateError, "omit context", self.bucket.delete_range, "a/", if_current=True)
+        self.assertEqual(self.node.queries, [])
 
     def test_wrong_arguments_are_refused_before_anything_is_sent(self) -> None:
         self.assertRaisesRegex(ValueError, "limit must be from 1", self.bucket.query, "a/", limit=0)

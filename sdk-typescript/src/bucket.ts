@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
-import { type AnyCodec, bytes, type Codec, counter, isMerged, latest } from './codecs.js';
+import { type AnyCodec, counter, isMerged } from './codecs.js';
 import { decodeItems, encodeItems, encodeValue, oldestFirst, resolveValue } from './coding.js';
 import { DELETE, Deletion } from './deletion.js';
 import { LEASE, MEMBERS } from './demands.js';
@@ -9,6 +9,7 @@ import { encodeKey, type Key } from './key.js';
 import type { Lease, LeaseOptions } from './lease.js';
 import { acquire } from './operations/acquire.js';
 import { holderIn } from './operations/claim.js';
+import { deleteRange } from './operations/delete-range.js';
 import { forEachKey } from './operations/many.js';
 import { query } from './operations/query.js';
 import { Scan } from './operations/scan.js';
@@ -33,9 +34,6 @@ import type { Session } from './session.js';
 import { Store } from './store.js';
 import { Versioned } from './versioned.js';
 import type { WatchPage } from './watch.js';
-
-/** Reads whatever a key holds. */
-const ANY_VALUE: Codec<Uint8Array> = { ...bytes, resolve: latest };
 
 /** A scan that keeps its place. After a `break` or an error, another loop over it continues with the next key. */
 export interface Cursor<T> extends AsyncIterable<Versioned<T>> {
@@ -280,23 +278,12 @@ export class Bucket<T, K extends Key = string> {
   }
 
   /**
-   * Deletes keys concurrently. If it rejects with a `ManyKeysError`, the other keys are deleted.
-   *
-   * This is how the keys of a {@link query} are deleted. So in a bucket of siblings with a separator, a key whose delete
-   * does not report `overwrote` is read, and what it still holds is deleted too.
+   * Deletes keys concurrently. If it rejects with a `ManyKeysError`, the other keys are deleted. For the keys of a
+   * query, use {@link deleteRange}.
    */
   async deleteMany(keys: Iterable<K>, options: Options = {}): Promise<void> {
     const checked = checkedOptions(options);
-    await forEachKey(keys, (key) => this.deleteWholly(key, checked));
-  }
-
-  private async deleteWholly(key: K, options: Options): Promise<void> {
-    const { report } = await this.deleteWithResult(key, options);
-    const { ring } = this.store.session;
-    const plain = !options.context && !options.ifAbsent && !options.ifCurrent && !isMerged(this.codec);
-    if (plain && !report.overwrote && ring.hasSeparator(this.name) && ring.typeOf(this.name) === 'siblings') {
-      await new Update(this.store, this.scope(key, options), ANY_VALUE).run(() => DELETE);
-    }
+    await forEachKey(keys, (key) => this.delete(key, checked));
   }
 
   /**
@@ -311,6 +298,22 @@ export class Bucket<T, K extends Key = string> {
   async *query(prefix: K, options: QueryOptions<K> = {}): AsyncGenerator<Versioned<T>> {
     const checked = checkedQueryOptions(options);
     yield* query(this.store, this.scope(prefix, checked), this.codec, checked);
+  }
+
+  /**
+   * Deletes the keys that {@link query} finds for the same arguments, and returns their number.
+   *
+   * Each delete has the context that the query gives. So it removes what the query saw, in every type of bucket and
+   * under every policy for blind writes. It is not a transaction: a key that is written meanwhile may stay.
+   *
+   * It rejects with the first error of a page or a delete. Some keys may be deleted by then; call it again for the
+   * others. `timeout` applies to each page and each delete.
+   *
+   * @example
+   * await messages.deleteRange('chat7/', { end: 'chat7/000010' });
+   */
+  async deleteRange(prefix: K, options: Omit<QueryOptions<K>, 'keysOnly'> = {}): Promise<number> {
+    return deleteRange(this.store, (key, given) => this.scope(key, given), prefix, checkedQueryOptions(options));
   }
 
   /**

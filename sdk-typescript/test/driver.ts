@@ -131,11 +131,10 @@ async function scan(step: Step): Promise<object> {
   return { ...(await list(step, cursor, step.limit)), position: cursor.position };
 }
 
-function query(step: Step): Promise<object> {
-  const { prefix = '', reverse, limit, keysOnly, pageSize } = step;
+function queryOptionsOf(step: Step) {
+  const { reverse, limit, keysOnly, pageSize } = step;
   const [start, end, after] = [step.start, step.end, step.after].map((key) => key && keyOf(step, key));
-  const options = { ...optionsOf(step), start, end, after, reverse, limit, keysOnly, pageSize };
-  return list(step, bucketOf(step).query(keyOf(step, prefix), options));
+  return { ...optionsOf(step), start, end, after, reverse, limit, keysOnly, pageSize };
 }
 
 async function list(step: Step, entries: AsyncIterable<Versioned<unknown>>, stopAfter?: number): Promise<object> {
@@ -246,7 +245,9 @@ async function perform(step: Step): Promise<object | void> {
     case 'page':
       return watch(step);
     case 'query':
-      return query(step);
+      return list(step, bucketOf(step).query(keyOf(step, step.prefix ?? ''), queryOptionsOf(step)));
+    case 'deleteRange':
+      return { deleted: await bucketOf(step).deleteRange(keyOf(step, step.prefix ?? ''), queryOptionsOf(step)) };
     case 'scan':
       return scan(step);
     default:

@@ -52,7 +52,7 @@ export class FakeNode extends EventEmitter {
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
   /** Queries get these pages in turn, and then the status of an unknown method. */
-  pages: { entries?: { key: Buffer }[]; resumeAfter?: Buffer }[] = [];
+  pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer }[] = [];
   readonly queries: { after?: Buffer; limit: number }[] = [];
   /** A stream with this authorization header fails before its greeting. */
   refused: string | undefined;

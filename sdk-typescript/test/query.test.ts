@@ -48,12 +48,22 @@ void test('a node that does not know queries is not asked again', async (context
   assert.equal(node.queries.length, 1);
 });
 
-void test('deleteMany deletes what a plain delete has left, even if the codec cannot read it', async (context) => {
+void test('deleteRange uses the contexts of the query, and reads a partial key again', async (context) => {
   const { node, bucket, writes } = await grouped(context);
+  node.pages = [{ entries: [{ key: Buffer.from('a/1'), context: Buffer.from('listed'), partial: true }] }];
   node.siblings = [{ value: Buffer.from('{') }, { value: Buffer.from('}') }];
-  await bucket.deleteMany(['a/1']);
+  assert.equal(await bucket.deleteRange('a/'), 1);
   assert.deepEqual(
     writes.map((write) => write.context?.toString()),
-    [undefined, 'read'],
+    ['listed', 'read'],
   );
+});
+
+void test('deleteRange refuses what would widen its range or replace its contexts', async (context) => {
+  const { node, bucket } = await grouped(context);
+  const deleteRange = (options: object) => bucket.deleteRange('a/', options);
+  await assert.rejects(deleteRange({ until: 'a/5' }), /unknown option "until"/);
+  await assert.rejects(deleteRange({ end: '' }), /end is empty/);
+  await assert.rejects(deleteRange({ ifCurrent: true }), /omit context/);
+  assert.deepEqual(node.queries, []);
 });

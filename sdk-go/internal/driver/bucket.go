@@ -79,10 +79,10 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	case "scan":
 		return scan(ctx, s, bucket)
 	case "query":
-		return list(s, bucket.Query(ctx, s.parseKey(s.Prefix), quorate.QueryOptions{
-			Start: s.parseKey(s.Start), End: s.parseKey(s.End), After: s.parseKey(s.After),
-			Reverse: s.Reverse, Limit: s.Limit, KeysOnly: s.KeysOnly, PageSize: s.PageSize,
-		}), 0)
+		return list(s, bucket.Query(ctx, s.parseKey(s.Prefix), s.queryOptions()), 0)
+	case "deleteRange":
+		deleted, err := bucket.DeleteRange(ctx, s.parseKey(s.Prefix), s.queryOptions())
+		return result{"deleted": deleted}, err
 	}
 	return nil, fmt.Errorf("unknown operation %q", s.Op)
 }

@@ -142,3 +142,10 @@ func decode[T any](text json.RawMessage) T {
 func millis(count int) time.Duration {
 	return time.Duration(count) * time.Millisecond
 }
+
+func (s step) queryOptions() quorate.QueryOptions {
+	return quorate.QueryOptions{
+		Start: s.parseKey(s.Start), End: s.parseKey(s.End), After: s.parseKey(s.After),
+		Reverse: s.Reverse, Limit: s.Limit, KeysOnly: s.KeysOnly, PageSize: s.PageSize,
+	}
+}

@@ -11,7 +11,7 @@ from . import _writes as writes
 from ._acquisition import acquire
 from ._call import Target
 from ._claim import Claim, holder_in
-from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode, latest
+from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
 from ._creation import create
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
@@ -26,10 +26,12 @@ from ._options import (
     check_seconds,
     checked_options,
     checked_settings,
+    reading_part,
     warn_of_write_options,
 )
 from ._position import Position, parse_position
 from ._query import AsyncQuery, QueryPages
+from ._range_delete import RangeDelete
 from ._requests import check_mutation, get_call, increment_call, read_options, update_set_call
 from ._results import IncrementResult, Versioned, WriteResult, oldest_first, to_increment_result, to_report
 from ._ring import BucketType
@@ -42,7 +44,6 @@ from ._watch import AsyncWatch, Feed, Progress, hash_range
 from ._watch_position import WatchPosition, parse_cursor
 
 MAX_PAGE_SIZE = 1000
-_ANY_VALUE = Codec[bytes](bytes, bytes, resolve=latest)  # It reads whatever a key holds.
 
 
 class AsyncClient:
@@ -204,7 +205,7 @@ class AsyncBucket(Generic[T]):
 
     async def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
         """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
-        await for_each_key(keys, lambda key: self._delete_wholly(key, options), {})
+        await for_each_key(keys, lambda key: self.delete(key, **options), {})
 
     def scan(
         self,
@@ -263,6 +264,29 @@ class AsyncBucket(Generic[T]):
         )
         return AsyncQuery(QueryPages(self._sessions, self._codec, request, lambda: self._target(target.key, options), limit))
 
+    async def delete_range(
+        self,
+        prefix: Key,
+        *,
+        start: Key | None = None,
+        end: Key | None = None,
+        after: Key | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        page_size: int | None = None,
+        **options: Unpack[Options],
+    ) -> int:
+        """Deletes the keys that `query` finds for the same arguments, and returns their number. It is not a transaction."""
+        target = self._write_target(prefix, options)
+        if not writes.is_plain(target.options):
+            raise target.error("REQUEST_INVALID", "delete_range uses the contexts of its query; omit context, if_absent and if_current")
+        reading = reading_part(target.options)
+        entries = self.query(prefix, start=start, end=end, after=after, reverse=reverse, limit=limit, page_size=page_size, **reading)
+        deletion: RangeDelete[T] = RangeDelete(
+            lambda key: self.read(key, **reading), lambda key, context: self.delete(key, **(target.options | {"context": context}))
+        )
+        return await deletion.run(entries)
+
     def watch(
         self,
         prefix: Key = "",
@@ -280,19 +304,6 @@ class AsyncBucket(Generic[T]):
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
         return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
-
-    async def _delete_wholly(self, key: Key, options: Options) -> None:
-        """A plain delete can leave siblings. In a bucket with a separator, the key is then read, and deleted with that context."""
-        if (await self.delete(key, **options)).report.overwrote or isinstance(self._codec, Merged):
-            return
-        session = self._sessions.current()
-        ring = session.state.ring
-        if not ring.has_separator(self._name) or ring.types[self._name] is not BucketType.SIBLINGS:
-            return
-        target = self._write_target(key, options)
-        if writes.is_plain(target.options):
-            async with session.lane("delete", target):
-                await Update(session, target, _ANY_VALUE).run(lambda _: DELETE)
 
     async def _increment(self, key: Key, by: int, options: Options, *, needs_exact_expiry: bool) -> pb.IncrementResponse:
         check_amount(by)

@@ -178,12 +178,9 @@ class Bucket(Generic[T]):
         background.run(self._bucket.put_many(values, **options))
 
     def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
-        """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail.
+        """Deletes keys concurrently, as `delete` does, and not as a transaction. Raises ManyKeysError if any fail.
 
-        In a bucket of siblings with a separator, a key whose delete does not report `overwrote` is read, and deleted once more.
-
-        Example:
-            messages.delete_many(entry.key for entry in messages.query("chat7/", keys_only=True))
+        For the keys of a query, use `delete_range`.
         """
         background.run(self._bucket.delete_many(distinct_keys(keys), **options))
 
@@ -235,6 +232,35 @@ class Bucket(Generic[T]):
         return self._bucket.query(
             prefix, start=start, end=end, after=after, reverse=reverse, limit=limit, keys_only=keys_only, page_size=page_size, **options
         ).blocking()
+
+    def delete_range(
+        self,
+        prefix: Key,
+        *,
+        start: Key | None = None,
+        end: Key | None = None,
+        after: Key | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        page_size: int | None = None,
+        **options: Unpack[Options],
+    ) -> int:
+        """Deletes the keys that `query` finds for the same arguments, and returns their number.
+
+        Each delete has the context that the query gives. So it removes what the query saw, in every type of bucket and under every
+        policy for blind writes. It is not a transaction: a key that is written meanwhile may stay.
+
+        It raises the first QuorateError of a page or a delete. Some keys may be deleted by then; call it again for the others.
+        `timeout` applies to each page and each delete.
+
+        Example:
+            messages.delete_range("chat7/", end="chat7/000010")
+        """
+        return background.run(
+            self._bucket.delete_range(
+                prefix, start=start, end=end, after=after, reverse=reverse, limit=limit, page_size=page_size, **options
+            )
+        )
 
     def watch(
         self,

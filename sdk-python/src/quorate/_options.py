@@ -119,6 +119,11 @@ def warn_of_write_options(options: Options) -> None:
         warnings.warn(f"a read ignores {', '.join(unused)}: it checks no condition, and only touch changes an expiry", stacklevel=4)
 
 
+def reading_part(options: Options) -> Options:
+    """Returns the options that suit the strict reads of a call that also writes."""
+    return cast(Options, {name: value for name, value in options.items() if name in ("consistency", "r", "timeout")})
+
+
 def check_flag(name: str, value: object) -> None:
     if value and value != 1:
         raise TypeError(f"{name} must be True or False, not {value!r}")

@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import { ManyKeysError, QuorateError } from '../errors.js';
 import { encodeKey } from '../key.js';
 
-const MAX_CONCURRENT_KEYS = 256;
+export const MAX_CONCURRENT_KEYS = 256;
 
 /** Does the work for all keys, even if some fail, and returns the results that are not undefined. */
 export async function forEachKey<K, T>(

@@ -56,12 +56,15 @@ final class ConformanceCluster implements AutoCloseable {
         for (String bucket : List.of(
                 "messages --write-mode strict --changes 1h",
                 "drafts --write-mode strict --blind-writes sibling",
+                "events --type latest",
                 "ledger --type linearizable",
+                "scores --type counter --write-mode strict",
                 "tags --type set --write-mode strict")) {
             administer(folder, "bucket create " + bucket + " --separator /");
         }
         startSecure(folder);
-        placeholders.put("%BUCKETS", "carts,default,drafts,ledger,merged,messages,names,profiles,tags,views");
+        placeholders.put(
+                "%BUCKETS", "carts,default,drafts,events,ledger,merged,messages,names,profiles,scores,tags,views");
     }
 
     /** Starts nodes of that release, without buckets that have a separator, and no cluster with TLS. */

@@ -400,6 +400,12 @@ final class JavaDriver implements SdkDriver {
                         step,
                         bucket.query(step.bytes("prefix"), step.querying()).stream()
                                 .toList());
+            case "deleteRange" ->
+                Map.of(
+                        "deleted",
+                        step.fields.has("w")
+                                ? bucket.deleteRange(step.bytes("prefix"), step.querying(), step.writing())
+                                : bucket.deleteRange(step.bytes("prefix"), step.querying()));
             case "read" -> read(bucket.get(key, step.reading()));
             case "put" ->
                 step.fields.has("times")
@@ -456,6 +462,7 @@ final class JavaDriver implements SdkDriver {
             case "scan" ->
                 scanned(bucket.scan(step.text("prefix"))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+            case "deleteRange" -> Map.of("deleted", bucket.deleteRange(step.text("prefix"), step.querying()));
             case "query" -> {
                 Map<String, T> values = new LinkedHashMap<>();
                 bucket.query(step.text("prefix"), step.querying())

@@ -4,14 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.sdk.routing.BucketType;
-import dev.quorate.sdk.routing.Ring;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,11 +68,15 @@ public final class Bucket<T> {
     private final Engine engine;
     private final Waiting waiting;
     private final ValueShape<T> shape;
+    private final KeyCalls<T> calls;
+    private final ManyKeys<T> many;
 
     Bucket(Engine engine, ValueShape<T> shape) {
         this.engine = engine;
         this.waiting = new Waiting(engine);
         this.shape = shape;
+        this.calls = new KeyCalls<>(engine, waiting, shape);
+        this.many = new ManyKeys<>(engine, waiting, calls);
     }
 
     public String name() {
@@ -107,7 +107,7 @@ public final class Bucket<T> {
     }
 
     public Versioned<T> get(byte[] key, ReadOptions options) {
-        return waiting.await(read(key, options, true), options.timeout(), false);
+        return waiting.await(calls.read(key, options, true), options.timeout(), false);
     }
 
     /** Replaces what the key holds, whichever client wrote it; the class comment has the terms. */
@@ -125,7 +125,7 @@ public final class Bucket<T> {
 
     public Versioned<T> put(byte[] key, T value, WriteOptions options) {
         requireNonNull(value, "value"); // null would delete
-        return waiting.await(write(key, value, null, options, true), options.timeout(), true);
+        return waiting.await(calls.write(key, value, null, options, true), options.timeout(), true);
     }
 
     /** Supersedes exactly what the answer held. */
@@ -144,7 +144,7 @@ public final class Bucket<T> {
     public Versioned<T> put(byte[] key, Versioned<T> value, WriteOptions options) {
         requireNonNull(key, "key");
         requireNonNull(value, "value");
-        return waiting.await(write(key, value.value(), value.context(), options, true), options.timeout(), true);
+        return waiting.await(calls.write(key, value.value(), value.context(), options, true), options.timeout(), true);
     }
 
     /**
@@ -212,7 +212,7 @@ public final class Bucket<T> {
     }
 
     public Versioned<T> delete(byte[] key, WriteOptions options) {
-        return waiting.await(write(key, null, null, options, true), options.timeout(), true);
+        return waiting.await(calls.write(key, null, null, options, true), options.timeout(), true);
     }
 
     /** Deletes exactly what the answer held. */
@@ -226,7 +226,7 @@ public final class Bucket<T> {
 
     public Versioned<T> delete(byte[] key, Versioned<T> seen, WriteOptions options) {
         requireNonNull(seen, "seen");
-        return waiting.await(write(key, null, seen.context(), options, true), options.timeout(), true);
+        return waiting.await(calls.write(key, null, seen.context(), options, true), options.timeout(), true);
     }
 
     /**
@@ -289,7 +289,7 @@ public final class Bucket<T> {
     }
 
     public CompletableFuture<Versioned<T>> getAsync(byte[] key, ReadOptions options) {
-        return read(key, options, false);
+        return calls.read(key, options, false);
     }
 
     public CompletableFuture<Versioned<T>> putAsync(String key, T value) {
@@ -302,7 +302,7 @@ public final class Bucket<T> {
 
     public CompletableFuture<Versioned<T>> putAsync(byte[] key, T value, WriteOptions options) {
         requireNonNull(value, "value"); // null would delete
-        return write(key, value, null, options, false);
+        return calls.write(key, value, null, options, false);
     }
 
     public CompletableFuture<Versioned<T>> putAsync(String key, Versioned<T> value) {
@@ -319,7 +319,7 @@ public final class Bucket<T> {
         } catch (QuorateException conflict) {
             return CompletableFuture.failedFuture(conflict);
         }
-        return write(key, resolved, value.context(), options, false);
+        return calls.write(key, resolved, value.context(), options, false);
     }
 
     /** As {@link #putIfAbsent(String, Object)}. */
@@ -349,12 +349,12 @@ public final class Bucket<T> {
     }
 
     public CompletableFuture<Versioned<T>> deleteAsync(byte[] key, WriteOptions options) {
-        return write(key, null, null, options, false);
+        return calls.write(key, null, null, options, false);
     }
 
     public CompletableFuture<Versioned<T>> deleteAsync(byte[] key, Versioned<T> seen, WriteOptions options) {
         requireNonNull(seen, "seen");
-        return write(key, null, seen.context(), options, false);
+        return calls.write(key, null, seen.context(), options, false);
     }
 
     /** As {@link #update(String, UnaryOperator)}, but the change runs on the client's event loop and must not block. */
@@ -390,7 +390,7 @@ public final class Bucket<T> {
         requireNonNull(key, "key");
         requireNonNull(value, "value"); // null would delete
         requireNonNull(options, "options");
-        long nowNanos = startNanos(wait);
+        long nowNanos = calls.startNanos(wait);
         Creation<T> creation;
         try {
             creation = new Creation<>(engine, shape, key.clone(), value, options, nowNanos);
@@ -451,10 +451,10 @@ public final class Bucket<T> {
         requireNonNull(key, "key");
         requireNonNull(options, "options");
         try {
-            IncrementCall call =
-                    new IncrementCall(engine, name(), key.clone(), amount, options, needsExpiry, startNanos(wait));
+            IncrementCall call = new IncrementCall(
+                    engine, name(), key.clone(), amount, options, needsExpiry, calls.startNanos(wait));
             call.demand = shape.demand();
-            submit(call, key.length, wait);
+            engine.submit(call, key.length, wait);
             return call.result;
         } catch (QuorateException cannotBeSent) {
             return CompletableFuture.failedFuture(cannotBeSent);
@@ -510,8 +510,8 @@ public final class Bucket<T> {
             return CompletableFuture.completedFuture(Report.NONE);
         }
         try {
-            SetCall<T> call = new SetCall<>(engine, shape, key.clone(), add, remove, options, startNanos(wait));
-            submit(call, key.length + call.itemBytes(), wait);
+            SetCall<T> call = new SetCall<>(engine, shape, key.clone(), add, remove, options, calls.startNanos(wait));
+            engine.submit(call, key.length + call.itemBytes(), wait);
             return call.result;
         } catch (QuorateException cannotBeSent) {
             return CompletableFuture.failedFuture(cannotBeSent);
@@ -524,11 +524,11 @@ public final class Bucket<T> {
     }
 
     public List<T> items(byte[] key, ReadOptions options) {
-        return itemsOf(waiting.await(read(key, options, TypeDemand.MEMBERS, true), options.timeout(), false));
+        return itemsOf(waiting.await(calls.read(key, options, TypeDemand.MEMBERS, true), options.timeout(), false));
     }
 
     public CompletableFuture<List<T>> itemsAsync(byte[] key, ReadOptions options) {
-        return read(key, options, TypeDemand.MEMBERS, false).thenApply(this::itemsOf);
+        return calls.read(key, options, TypeDemand.MEMBERS, false).thenApply(this::itemsOf);
     }
 
     private List<T> itemsOf(Versioned<T> set) {
@@ -585,7 +585,8 @@ public final class Bucket<T> {
     }
 
     public Optional<String> leaseHolder(byte[] key, ReadOptions options) {
-        return LeaseKey.holderIn(waiting.await(read(key, options, TypeDemand.LEASE, true), options.timeout(), false));
+        return LeaseKey.holderIn(
+                waiting.await(calls.read(key, options, TypeDemand.LEASE, true), options.timeout(), false));
     }
 
     // ---- Many keys ----
@@ -596,21 +597,12 @@ public final class Bucket<T> {
     }
 
     public Map<String, Outcome<T>> multiGet(Collection<String> keys, ReadOptions options) {
-        return readAll(keys, key -> Utf8.encode("a key of keys", key), options);
+        return many.get(keys, key -> Utf8.encode("a key of keys", key), options);
     }
 
     /** As {@link #multiGet}, for keys of any bytes. A key is what remains in its buffer, whose position does not move. */
     public Map<ByteBuffer, Outcome<T>> multiGetBinary(Collection<ByteBuffer> keys, ReadOptions options) {
-        return readAll(keys, Bucket::remaining, options);
-    }
-
-    private <K> Map<K, Outcome<T>> readAll(Collection<K> keys, Function<K, byte[]> encoding, ReadOptions options) {
-        requireNonNull(options, "options");
-        return outcomes(
-                encoded("keys", keys, encoding),
-                (key, bytes, wait) -> read(bytes, options, wait),
-                options.timeout(),
-                false);
+        return many.get(keys, ManyKeys::remaining, options);
     }
 
     /** Writes each key by itself, as {@code put(key, value)}. Not a transaction. */
@@ -619,94 +611,26 @@ public final class Bucket<T> {
     }
 
     public Map<String, Outcome<T>> multiPut(Map<String, T> values, WriteOptions options) {
-        return putAll(values, key -> Utf8.encode("a key of values", key), options);
+        return many.put(values, key -> Utf8.encode("a key of values", key), options);
     }
 
     /** As {@link #multiPut}, with keys as in {@link #multiGetBinary}. */
     public Map<ByteBuffer, Outcome<T>> multiPutBinary(Map<ByteBuffer, T> values, WriteOptions options) {
-        return putAll(values, Bucket::remaining, options);
+        return many.put(values, ManyKeys::remaining, options);
     }
 
-    private <K> Map<K, Outcome<T>> putAll(Map<K, T> values, Function<K, byte[]> encoding, WriteOptions options) {
-        requireNonNull(options, "options");
-        // A copy: other threads may change the map meanwhile, and a value that is gone would delete.
-        Map<K, T> checked = new LinkedHashMap<>(requireNonNull(values, "values"));
-        checked.values().forEach(value -> requireNonNull(value, "a value of values"));
-        return outcomes(
-                encoded("values", checked.keySet(), encoding),
-                (key, bytes, wait) -> write(bytes, checked.get(key), null, options, wait),
-                options.timeout(),
-                true);
-    }
-
-    /**
-     * Deletes each key by itself, as {@code delete(key)} does. It is not a transaction.
-     *
-     * <p>This is how the keys of a {@link Query} are deleted. So in a bucket of siblings with a separator, a key whose delete does not report
-     * {@link Report#overwrote()} is read, and what it still holds is deleted too.
-     */
+    /** Deletes each key by itself, as {@code delete(key)} does. It is not a transaction. For the keys of a query, use {@link #deleteRange}. */
     public Map<String, Outcome<T>> multiDelete(Collection<String> keys) {
         return multiDelete(keys, WriteOptions.DEFAULT);
     }
 
     public Map<String, Outcome<T>> multiDelete(Collection<String> keys, WriteOptions options) {
-        return deleteAll(keys, key -> Utf8.encode("a key of keys", key), options);
+        return many.delete(keys, key -> Utf8.encode("a key of keys", key), options);
     }
 
     /** As {@link #multiDelete}, with keys as in {@link #multiGetBinary}. */
     public Map<ByteBuffer, Outcome<T>> multiDeleteBinary(Collection<ByteBuffer> keys, WriteOptions options) {
-        return deleteAll(keys, Bucket::remaining, options);
-    }
-
-    private <K> Map<K, Outcome<T>> deleteAll(Collection<K> keys, Function<K, byte[]> encoding, WriteOptions options) {
-        requireNonNull(options, "options");
-        List<Map.Entry<K, byte[]>> encoded = encoded("keys", keys, encoding);
-        Map<K, Outcome<T>> deleted = outcomes(
-                encoded, (key, bytes, wait) -> write(bytes, null, null, options, wait), options.timeout(), true);
-        if (holdsGroupsOfSiblings() && !options.ifAbsent() && !options.ifCurrent()) {
-            encoded.removeIf(key -> !(deleted.get(key.getKey()) instanceof Outcome.Ok<T> ok)
-                    || ok.answer().report().overwrote());
-            deleteWhatRemains(encoded, options).forEach((key, outcome) -> {
-                if (outcome instanceof Outcome.Failed<?> failed) {
-                    deleted.put(key, new Outcome.Failed<>(failed.failure()));
-                }
-            });
-        }
-        return deleted;
-    }
-
-    private boolean holdsGroupsOfSiblings() {
-        Ring ring = engine.ring();
-        Ring.BucketPlacement bucket = ring == null ? null : ring.bucket(name());
-        return bucket != null && bucket.hasSeparator() && bucket.type() == BucketType.SIBLINGS;
-    }
-
-    /** Reads each key, and deletes it with that context. The values stay bytes, so that neither a conflict nor the codec can fail. */
-    private <K> Map<K, Outcome<byte[]>> deleteWhatRemains(List<Map.Entry<K, byte[]>> keys, WriteOptions options) {
-        Bucket<byte[]> stored = new Bucket<>(engine, new ValueShape<>(name(), Codec.bytes(), Resolver.latest()));
-        ReadOptions reading = Options.readingLike(options);
-        return stored.outcomes(
-                keys,
-                (key, bytes, wait) -> stored.updated(bytes, old -> null, reading, options, Runnable::run, wait),
-                options.timeout(),
-                true);
-    }
-
-    /** Encodes all keys before any is sent, so that an invalid one stops the whole call. */
-    private static <K> List<Map.Entry<K, byte[]>> encoded(
-            String parameter, Collection<K> keys, Function<K, byte[]> encoding) {
-        List<Map.Entry<K, byte[]>> encoded = new ArrayList<>();
-        String eachKey = "a key of " + parameter;
-        for (K key : requireNonNull(keys, parameter)) {
-            encoded.add(Map.entry(requireNonNull(key, eachKey), encoding.apply(key)));
-        }
-        return encoded;
-    }
-
-    private static byte[] remaining(ByteBuffer key) {
-        byte[] bytes = new byte[key.remaining()];
-        key.get(key.position(), bytes);
-        return bytes;
+        return many.delete(keys, ManyKeys::remaining, options);
     }
 
     /** All keys with their values; see {@link Scan}. Sends nothing until the first key is asked for. */
@@ -753,6 +677,37 @@ public final class Bucket<T> {
         return query(prefix, options).collect();
     }
 
+    /**
+     * Deletes the keys that {@link #query} finds for the same arguments, each with the context that the query gives. So it removes what the query saw, in
+     * every type of bucket and under every policy for blind writes. It is not a transaction: a key that is written meanwhile may stay.
+     *
+     * @return how many keys it has deleted
+     * @throws QuorateException the first failure of a page or a delete. Some keys may be deleted by then; call it again for the others
+     */
+    public long deleteRange(String prefix) {
+        return deleteRange(prefix, QueryOptions.DEFAULT);
+    }
+
+    /** @param options its consistency and timeout apply to each delete too, and {@code keysOnly} has no effect */
+    public long deleteRange(String prefix, QueryOptions options) {
+        return deleteRange(Utf8.encode("prefix", requireNonNull(prefix, "prefix")), options);
+    }
+
+    public long deleteRange(byte[] prefix, QueryOptions options) {
+        WriteOptions writing = WriteOptions.DEFAULT
+                .withConsistency(requireNonNull(options, "options").consistency())
+                .withTimeout(options.timeout());
+        return deleteRange(prefix, options, writing);
+    }
+
+    /** @param writing the options of each delete, without a condition */
+    public long deleteRange(byte[] prefix, QueryOptions options, WriteOptions writing) {
+        requireNonNull(options, "options");
+        requireNonNull(writing, "writing");
+        return new RangeDelete(engine, shape, writing)
+                .run(ByteString.copyFrom(requireNonNull(prefix, "prefix")), options);
+    }
+
     /** The changes of all keys; see {@link Watch}. The bucket needs a feed: {@code kvctl bucket set NAME --changes 3d}. */
     public Watch<T> watch() {
         return watch(WatchOptions.DEFAULT);
@@ -778,98 +733,6 @@ public final class Bucket<T> {
 
     public List<String> owners(byte[] key) {
         return engine.owners(shape.bucket(), requireNonNull(key, "key"));
-    }
-
-    /** Starts the call of a key, and may wait for room. */
-    private interface KeyCall<K, T> {
-        CompletableFuture<Versioned<T>> start(K key, byte[] bytes, boolean wait);
-    }
-
-    private <K> Map<K, Outcome<T>> outcomes(
-            List<Map.Entry<K, byte[]>> keys, KeyCall<K, T> call, @Nullable Duration timeout, boolean mayHaveWritten) {
-        waiting.refuseLoopThread();
-        Map<K, CompletableFuture<Versioned<T>>> pending = new LinkedHashMap<>();
-        // Where one has waited in vain for room and no other call has started meanwhile, the client is stuck: ten
-        // thousand others must not wait one after the other.
-        boolean wait = true;
-        for (Map.Entry<K, byte[]> key : keys) {
-            if (pending.containsKey(key.getKey())) {
-                continue;
-            }
-            long requestsBefore = engine.requests();
-            CompletableFuture<Versioned<T>> started = call.start(key.getKey(), key.getValue(), wait);
-            pending.put(key.getKey(), started);
-            wait &= !waiting.isOverloaded(started) || engine.requests() != requestsBefore;
-        }
-        long giveUpAtNanos = waiting.giveUpAtNanos(timeout);
-        Map<K, Outcome<T>> outcomes = new LinkedHashMap<>();
-        pending.forEach((key, future) -> {
-            try {
-                outcomes.put(key, new Outcome.Ok<>(waiting.await(future, giveUpAtNanos, mayHaveWritten)));
-            } catch (QuorateException failure) {
-                outcomes.put(key, new Outcome.Failed<>(failure));
-            }
-        });
-        return outcomes;
-    }
-
-    private CompletableFuture<Versioned<T>> read(byte[] key, ReadOptions options, boolean wait) {
-        return read(key, options, null, wait);
-    }
-
-    private CompletableFuture<Versioned<T>> read(
-            byte[] key, ReadOptions options, @Nullable TypeDemand demand, boolean wait) {
-        requireNonNull(key, "key");
-        requireNonNull(options, "options");
-        long nowNanos = startNanos(wait);
-        try {
-            Sizes.checkKey(key);
-        } catch (QuorateException tooLarge) {
-            return CompletableFuture.failedFuture(tooLarge);
-        }
-        ReadCall<T> call = new ReadCall<>(
-                engine, shape, key.clone(), options, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
-        if (demand != null) {
-            call.demand = demand;
-        }
-        submit(call, key.length, wait);
-        return call.result;
-    }
-
-    private CompletableFuture<Versioned<T>> write(
-            byte[] key, @Nullable T value, @Nullable Context seen, WriteOptions options, boolean wait) {
-        requireNonNull(key, "key");
-        requireNonNull(options, "options");
-        long nowNanos = startNanos(wait);
-        WriteCall<T> call;
-        try {
-            boolean usesLane = seen != null || options.carryContext();
-            long deadlineNanos = engine.deadlineNanos(nowNanos, options.timeout());
-            call = new WriteCall<>(
-                    engine,
-                    shape,
-                    key.clone(),
-                    new WriteCall.Change<>(value, seen),
-                    options,
-                    usesLane,
-                    nowNanos,
-                    deadlineNanos);
-        } catch (QuorateException cannotBeSent) {
-            return CompletableFuture.failedFuture(cannotBeSent);
-        }
-        submit(call, key.length + call.valueBytes(), wait);
-        return call.result;
-    }
-
-    private long startNanos(boolean wait) {
-        if (wait) {
-            waiting.refuseLoopThread();
-        }
-        return System.nanoTime();
-    }
-
-    private void submit(Call<?> call, int bytes, boolean wait) {
-        engine.submit(call, bytes, wait);
     }
 
     static byte[] utf8(String key) {

@@ -150,6 +150,15 @@ public final class MergedBucket<T> {
                 .map(entry -> Map.entry(entry.keyBytes(), view(entry.versioned().value())));
     }
 
+    /** Deletes the keys that a query finds, and returns their number, as {@link Bucket#deleteRange} does. */
+    public long deleteRange(String prefix, QueryOptions options) {
+        return stored.deleteRange(prefix, options);
+    }
+
+    public long deleteRange(byte[] prefix, QueryOptions options) {
+        return stored.deleteRange(prefix, options);
+    }
+
     /** The changes of the keys, as in {@link Bucket#watch}. An entry has the merged value, and no expiry. */
     public Watch<T> watch(WatchOptions options) {
         return stored.watch(options, entry -> view(Versioned.listed(shape, entry)));

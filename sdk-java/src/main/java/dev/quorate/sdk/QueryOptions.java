@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +120,13 @@ public final class QueryOptions {
 
     long limit() {
         return limit;
+    }
+
+    Consistency consistency() {
+        return Stream.of(Consistency.values())
+                .filter(level -> Options.toWire(level) == request.getOptions().getConsistency())
+                .findFirst()
+                .orElseThrow();
     }
 
     boolean keysOnly() {

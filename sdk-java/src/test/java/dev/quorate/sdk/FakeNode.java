@@ -377,6 +377,20 @@ final class FakeNode {
                 .build();
     }
 
+    private QueryResponse withFittingSiblings(QueryResponse whole) {
+        QueryResponse.Builder page = whole.toBuilder();
+        for (ScanResponse.Entry.Builder entry : page.getEntriesBuilderList()) {
+            if (entry.getSiblingsCount() > siblingsPerAnswer) {
+                List<Sibling> some = List.copyOf(entry.getSiblingsList().subList(0, siblingsPerAnswer));
+                entry.clearSiblings()
+                        .addAllSiblings(some)
+                        .setContext(FakeStore.contextOf(some))
+                        .setPartial(true);
+            }
+        }
+        return page.build();
+    }
+
     private GetResponse get(GetRequest request) {
         FakeStore.Read read = store.read(key(request.getBucket(), request.getKey()));
         List<Sibling> siblings = read.siblings().stream()
@@ -725,7 +739,7 @@ final class FakeNode {
             if (chosen instanceof Reaction.Refuse refusal) {
                 response.onError(StatusProto.toStatusException(refusal.status()));
             } else if (!(chosen instanceof Reaction.Silence)) {
-                response.onNext(store.page(request));
+                response.onNext(withFittingSiblings(store.page(request)));
                 response.onCompleted();
             }
         }

@@ -142,16 +142,40 @@ class QueryTest {
     }
 
     @Test
-    void deletingManyKeysLeavesNoneWhereAPlainDeleteReplacesOnlyTheClientsOwnWrite() {
+    void deletingARangeRemovesTheSiblingsThatPlainDeletesLeave() {
         cluster.plainWrites = false;
         try (QuorateClient other = cluster.client()) {
-            other.bucket("messages", Codec.utf8()).multiPut(Map.of("chat/3", "of another client"));
+            other.bucket("messages", Codec.utf8()).multiPut(Map.of("chat/3", "another", "chat/4", "another"));
         }
 
-        assertThat(bucket.multiDelete(keys(bucket.query("chat/"))).values())
-                .hasSize(10)
-                .allMatch(Outcome::isOk);
+        assertThat(bucket.multiDelete(List.of("chat/2", "chat/3")).values()).allMatch(Outcome::isOk);
+        assertThat(keys(bucket.query("chat/"))).contains("chat/3").doesNotContain("chat/2");
+        assertThat(bucket.deleteRange("chat/", SMALL_PAGES.withKeysOnly(true).withLimit(7)))
+                .isEqualTo(7);
+        assertThat(keys(bucket.query("chat/"))).containsExactly("chat/8", "chat/9");
+        assertThat(requests()).noneMatch(QueryRequest::getKeysOnly);
+    }
+
+    @Test
+    void deletingARangeReadsAKeyAgainWhoseEntryLacksSiblings() {
+        cluster.plainWrites = false;
+        for (int i = 0; i < 3; i++) {
+            bucket.put("chat/0", Versioned.of("sibling " + i, Context.EMPTY));
+        }
+        assertThat(bucket.get("chat/0").siblings()).hasSize(4);
+        cluster.nodes.forEach(node -> node.siblingsPerAnswer = 1);
+
+        assertThat(bucket.deleteRange("chat/")).isEqualTo(10);
         assertThat(keys(bucket.query("chat/"))).isEmpty();
+    }
+
+    @Test
+    void deletingARangeRefusesAConditionAndDeletesNothing() {
+        WriteOptions conditional = WriteOptions.DEFAULT.withIfCurrent(true);
+
+        assertThatThrownBy(() -> bucket.deleteRange(Bucket.utf8("chat/"), SMALL_PAGES, conditional))
+                .hasMessageContaining("omit ifAbsent and ifCurrent");
+        assertThat(keys(bucket.query("chat/"))).isEqualTo(KEYS);
     }
 
     @Test
