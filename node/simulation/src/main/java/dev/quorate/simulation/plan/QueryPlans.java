@@ -37,7 +37,7 @@ final class QueryPlans {
         }
         List<Moment> steps = Moment.scatter(
                 random,
-                random.between(40 * typeCount, 100 * typeCount),
+                random.between(40L * typeCount, 100L * typeCount),
                 first.setup().chaosNanos());
         return plan.plus(new QueryWorkload(types, random.pick(List.of(Bucket.Repair.values())), steps));
     }
