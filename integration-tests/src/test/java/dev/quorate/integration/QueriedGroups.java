@@ -1,6 +1,5 @@
 package dev.quorate.integration;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.sdk.Bucket;
@@ -19,6 +18,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -39,8 +39,8 @@ final class QueriedGroups implements AutoCloseable {
     private static final int KEY_NUMBERS = 2 * FIRST_KEYS;
     private static final int CLIENTS_OF_A_KIND = 3;
     private static final int DELETES_OF_A_PHASE = 80;
-    private static final int MOST_ATTEMPTS = 30;
     private static final int QUERIES_OF_A_PHASE = 100;
+    private static final Duration WRITE_PATIENCE = Duration.ofMinutes(2);
 
     /** What the writers know about the keys of one group. Keys only enter these sets, in this order. */
     private record Group(
@@ -125,17 +125,18 @@ final class QueriedGroups implements AutoCloseable {
     /** Repeats the writes that a stalled node refuses. Each must have the same effect if it is applied twice. */
     static void writeAll(List<String> keys, Function<String, CompletableFuture<?>> write) {
         for (int first = 0; first < keys.size(); first += Trial.IN_FLIGHT) {
-            List<String> left = keys.subList(first, Math.min(keys.size(), first + Trial.IN_FLIGHT));
-            for (int attempt = 1; !left.isEmpty(); attempt++) {
-                assertThat(attempt).as("attempts to write %s", left).isLessThanOrEqualTo(MOST_ATTEMPTS);
-                List<CompletableFuture<String>> failed = left.stream()
-                        .map(key -> write.apply(key).handle((answer, failure) -> failure == null ? "" : key))
-                        .toList();
-                left = failed.stream()
-                        .map(CompletableFuture::join)
-                        .filter(key -> !key.isEmpty())
-                        .toList();
-            }
+            Set<String> left = ConcurrentHashMap.newKeySet();
+            left.addAll(keys.subList(first, Math.min(keys.size(), first + Trial.IN_FLIGHT)));
+            // A refusal may come at once, so a number of attempts could be used up within one stall.
+            await("the writes of " + left)
+                    .atMost(WRITE_PATIENCE)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .ignoreException(CompletionException.class)
+                    .untilAsserted(() -> CompletableFuture.allOf(List.copyOf(left).stream()
+                                    .map(key -> write.apply(key).thenRun(() -> left.remove(key)))
+                                    .toArray(CompletableFuture<?>[]::new))
+                            .join());
         }
     }
 
