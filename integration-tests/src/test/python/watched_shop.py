@@ -1,4 +1,4 @@
-"""The shop of examples/sessions, whose answers tell SessionsExampleIT whether the SDK has repeated a change of the cart."""
+"""The shop of examples/sessions, whose answers tell SessionsExampleIT whether the SDK has repeated a login or a change of the cart."""
 
 import functools
 from unittest.mock import patch
@@ -6,14 +6,16 @@ from unittest.mock import patch
 import flask
 import quorate
 
+TIMEOUT_SECONDS = 20  # The test takes every error for a failure, also on a busy machine.
+
 
 def note_repetition(event: quorate.CallEvent) -> None:
     # A listener runs in the thread of the request.
-    if event.operation == "update_set" and event.attempts > 1:
+    if event.operation in ("put", "update_set") and event.attempts > 1:
         flask.g.repeated = True
 
 
-with patch.object(quorate, "Client", functools.partial(quorate.Client, listener=note_repetition)):
+with patch.object(quorate, "Client", functools.partial(quorate.Client, listener=note_repetition, timeout=TIMEOUT_SECONDS)):
     from app import app
 
 

@@ -33,8 +33,12 @@ final class Shopper {
         this.name = name;
     }
 
+    /** The first attempt of a login that the SDK has repeated may still undo the logout, as the example's README says. Such a session is not used. */
     void logIn() throws IOException, InterruptedException {
-        HttpResponse<String> response = post("/login", "user=" + name);
+        HttpResponse<String> response;
+        do {
+            response = post("/login", "user=" + name);
+        } while (wasRepeated(response));
         cookie = HttpCookie.parse(response.headers().firstValue("Set-Cookie").orElseThrow())
                 .get(0)
                 .getValue();
@@ -46,8 +50,7 @@ final class Shopper {
             cart.clear();
         } else {
             String item = "item" + itemsAdded++;
-            HttpResponse<String> response = post("/add", "item=" + item);
-            if (response.headers().firstValue("Repeated").orElseThrow().equals("true")) {
+            if (wasRepeated(post("/add", "item=" + item))) {
                 addedRepeatedly.add(item);
             }
             cart.add(item);
@@ -90,6 +93,10 @@ final class Shopper {
 
     int repeatedAdds() {
         return addedRepeatedly.size();
+    }
+
+    private static boolean wasRepeated(HttpResponse<String> response) {
+        return response.headers().firstValue("Repeated").orElseThrow().equals("true");
     }
 
     private HttpResponse<String> post(String path, String form) throws IOException, InterruptedException {
