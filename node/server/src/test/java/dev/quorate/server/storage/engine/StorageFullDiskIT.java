@@ -125,6 +125,8 @@ class StorageFullDiskIT {
             LmdbTables tables = storage.shared().tables;
             await().atMost(PATIENCE).untilAsserted(() -> {
                 assertThat(tables.runs().root().fileBytes()).isLessThan(runBytes / 4);
+                // LMDB merges a leaf only when it is less than a quarter full, and hardly ever a branch. With two or
+                // three entries left in each leaf, a tenth of the keys needs up to two fifths of the pages.
                 assertThat(tables.sizes().orderBytes()).isLessThan(orderBytes / 2);
                 assertThat(refusal(storage, WriteKind.CLIENT_PUT))
                         .as(stats(storage).toString())
