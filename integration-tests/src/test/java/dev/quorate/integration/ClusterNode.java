@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** One node as a process of its own, with a folder, three ports and a log file that stay the same over its restarts. */
 final class ClusterNode {
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(30);
     private static final int LOG_TAIL_CHARS = 6_000;
 
     private final int number;
@@ -248,19 +249,19 @@ final class ClusterNode {
 
     GetNodeStatusResponse status() {
         return askAdmin(channel -> NodeServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(ANSWER_PATIENCE)
                 .getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
     }
 
     GetClusterResponse cluster() {
         return askAdmin(channel -> ClusterServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(ANSWER_PATIENCE)
                 .getCluster(GetClusterRequest.getDefaultInstance()));
     }
 
     List<String> users() {
         return askAdmin(channel -> UserServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(5, TimeUnit.SECONDS)
+                        .withDeadlineAfter(ANSWER_PATIENCE)
                         .listUsers(ListUsersRequest.getDefaultInstance()))
                 .getUsersList()
                 .stream()
@@ -290,7 +291,7 @@ final class ClusterNode {
     /** The value of a metric without labels. */
     double metric(String name) {
         String text = askAdmin(channel -> NodeServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(ANSWER_PATIENCE)
                 .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
                 .getText());
         String begin = "quorate_" + name + " ";

@@ -228,8 +228,9 @@ final class Load implements AutoCloseable {
     List<String> readEverything(String seeds, int r, boolean last) {
         List<String> wrong = new ArrayList<>();
         ReadOptions options = ReadOptions.DEFAULT.withR(r);
-        try (QuorateClient client =
-                credentials.apply(QuorateClient.builder().seeds(seeds)).build()) {
+        try (QuorateClient client = credentials
+                .apply(QuorateClient.builder().seeds(seeds).requestTimeout(Trial.TIMEOUT))
+                .build()) {
             Bucket<String> values = client.bucket("default", Codec.utf8());
             for (String key : new TreeSet<>(historyKeys)) {
                 long invoked = System.nanoTime();

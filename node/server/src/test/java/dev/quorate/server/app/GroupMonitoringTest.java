@@ -19,13 +19,13 @@ import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -44,11 +44,18 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
     @BeforeAll
     void createBucket() {
-        ClusterServiceGrpc.newBlockingStub(nodes.admin(1)).upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+        ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
+                .withDeadlineAfter(PATIENCE)
+                .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         Bucket.Builder chats =
                 Bucket.newBuilder().setName("chats").setId(BUCKET_ID).setSeparator(utf8("/"));
         BucketServiceGrpc.newBlockingStub(nodes.admin(1))
+                .withDeadlineAfter(PATIENCE)
                 .createBucket(CreateBucketRequest.newBuilder().setBucket(chats).build());
+    }
+
+    private KvServiceGrpc.KvServiceBlockingStub patient() {
+        return kv.withDeadlineAfter(PATIENCE);
     }
 
     private GetHotKeysResponse hot() {
@@ -61,7 +68,7 @@ class GroupMonitoringTest extends SingleNodeFixture {
             IntStream.range(first, Math.min(keys, first + IN_FLIGHT))
                     .forEach(key -> writes.addWritesBuilder()
                             .setPut(put(group + key, "v").setBucket("chats")));
-            kv.withDeadlineAfter(30, TimeUnit.SECONDS)
+            patient()
                     .multiWrite(writes.build())
                     .forEachRemaining(outcome ->
                             assertThat(outcome.hasError()).as("%s", outcome).isFalse());
@@ -76,14 +83,15 @@ class GroupMonitoringTest extends SingleNodeFixture {
     @Order(1)
     void aGroupIsBusyAlthoughNoneOfItsKeysIs() {
         fill("busy/", 4);
-        kv.get(get("busy/1").toBuilder().setBucket("chats").build());
+        patient().get(get("busy/1").toBuilder().setBucket("chats").build());
         for (String prefix : List.of("busy/", "busy/2")) {
-            kv.query(QueryRequest.newBuilder()
-                    .setBucket("chats")
-                    .setPrefix(utf8(prefix))
-                    .build());
+            patient()
+                    .query(QueryRequest.newBuilder()
+                            .setBucket("chats")
+                            .setPrefix(utf8(prefix))
+                            .build());
         }
-        kv.put(put("no/group", "v").build());
+        patient().put(put("no/group", "v").build());
 
         GetHotKeysResponse hot = hot();
 

@@ -44,8 +44,11 @@ class QueryCallTest {
     void start(@TempDir Path folder) throws Exception {
         nodes = LocalNodes.start(folder, 1, "");
         belowItsLevel = refusal(() -> kv().query(query("chat7/").build()));
-        ClusterServiceGrpc.newBlockingStub(nodes.admin(1)).upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+        ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
+                .withDeadlineAfter(PATIENCE)
+                .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         BucketServiceGrpc.newBlockingStub(nodes.admin(1))
+                .withDeadlineAfter(PATIENCE)
                 .createBucket(CreateBucketRequest.newBuilder()
                         .setBucket(Bucket.newBuilder().setName("messages").setSeparator(utf8("/")))
                         .build());
