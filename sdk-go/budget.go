@@ -26,9 +26,22 @@ func (b *retryBudget) available() bool {
 	return b.debt.Load()+callsPerRetry <= retryReserve*callsPerRetry
 }
 
-// spend pays for one retry, or returns false.
+// spend pays for one retry or hedge, or returns false.
 func (b *retryBudget) spend() bool {
-	if b.debt.Add(callsPerRetry) > retryReserve*callsPerRetry {
+	return b.spendWithin(retryReserve)
+}
+
+// spendAfter pays for the retry of a failed attempt, or returns false. A lost connection may overdraw
+// a second reserve, since hedges may have spent the first just before a node dies.
+func (b *retryBudget) spendAfter(failure failedAttempt) bool {
+	if failure.reason == ReasonConnectionLost {
+		return b.spendWithin(2 * retryReserve)
+	}
+	return b.spend()
+}
+
+func (b *retryBudget) spendWithin(retries int64) bool {
+	if b.debt.Add(callsPerRetry) > retries*callsPerRetry {
 		b.debt.Add(-callsPerRetry)
 		return false
 	}

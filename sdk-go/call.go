@@ -244,7 +244,7 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 	}, failure)
 
 	if decision.costsBudget {
-		if !c.client.budget.spend() {
+		if !c.client.budget.spendAfter(failure) {
 			c.client.Counters.RetriesRefused.Add(1)
 			return nil
 		}

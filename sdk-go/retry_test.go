@@ -78,3 +78,15 @@ func TestAWriteMayHaveAppliedUnlessItWasUnsentOrRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyALostConnectionOverdrawsTheBudgetAndByOneReserve(t *testing.T) {
+	for reason, want := range map[string]int{ReasonOverloaded: 100, ReasonConnectionLost: 200} {
+		var budget retryBudget
+		retries := 0
+		for budget.spendAfter(failedAttempt{reason: reason, sent: true}) {
+			retries++
+		}
+		expectEqual(t, retries, want)
+		expectEqual(t, budget.spend(), false)
+	}
+}

@@ -130,6 +130,30 @@ func TestAHedgeNeedsBudgetAndStaysAtANodeThatAnswersPings(t *testing.T) {
 	})
 }
 
+func TestReadsSurviveALostConnectionAfterHedgesHaveUsedUpTheBudget(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		const reads, hedges = 5, 3
+		f.client.budget.debt.Store((retryReserve - hedges) * callsPerRetry)
+		f.nodes[0].freeze(time.Hour)
+		results := make(chan error, reads)
+		for range reads {
+			go func() {
+				_, _, err := f.client.Bucket(typeSiblings).Get(t.Context(), "key")
+				results <- err
+			}()
+		}
+		f.pass(100 * ms)
+		expectEqual(t, len(results), hedges)
+
+		f.nodes[0].set(func(b *behaviour) { b.dead = true })
+		f.nodes[0].server.Stop()
+		for range reads {
+			noError(t, <-results)
+		}
+		expectEqual(t, f.client.Counters.Retries.Load(), reads)
+	})
+}
+
 func TestAHedgeAtASecondFrozenNodeIsGivenUpForTheThirdOwner(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].freeze(time.Hour)

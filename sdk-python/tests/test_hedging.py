@@ -36,6 +36,18 @@ class HedgeTest(VirtualTestCase):
             await self.assert_fails(self.default.get("key"), "DEADLINE")
         self.assertEqual(self.counts(), [1, 0, 0])
 
+    async def test_reads_survive_a_lost_connection_after_hedges_have_used_up_the_budget(self) -> None:
+        await self.freeze_the_first_owner()
+        self.enterContext(mock.patch("quorate._retry.RESERVE_RETRIES", 3))
+        self.b.values = [b"value"]
+        reads = asyncio.gather(*(self.default.get(f"key{number}") for number in range(5)))
+        await asyncio.sleep(0.1)
+        self.assertEqual(self.counts(), [5, 3, 0])
+
+        self.a.reachable = False
+        self.a.connections[-1].close()
+        self.assertEqual((await reads, self.client.counters["retries"]), (["value"] * 5, 5))
+
     async def test_a_hedge_stays_at_a_node_that_answers_pings_and_the_first_attempt_can_still_win(self) -> None:
         await self.freeze_the_first_owner()
         self.b.work_seconds = 60

@@ -65,3 +65,12 @@ class RetryTest(unittest.TestCase):
                 budget.spend()
                 retries += 1
         self.assertEqual(retries, 200)
+
+    def test_only_a_lost_connection_overdraws_the_budget_and_by_one_reserve(self) -> None:
+        for reason, expected in ("OVERLOADED", 100), ("CONNECTION_LOST", 200):
+            budget = RetryBudget()
+            retries = 0
+            while budget.allows_retry_after(Failure(reason)):
+                budget.spend()
+                retries += 1
+            self.assertEqual((retries, budget.available), (expected, False))

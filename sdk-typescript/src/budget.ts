@@ -1,3 +1,5 @@
+import type { Failure } from './retry.js';
+
 const RESERVE = 100;
 const EARNED_PER_CALL = 0.1;
 
@@ -7,6 +9,12 @@ export class RetryBudget {
 
   get available(): boolean {
     return this.spent + 1 <= RESERVE;
+  }
+
+  /** A lost connection may overdraw a second reserve, since hedges may have spent the first just before a node dies. */
+  allowsRetryAfter({ reason }: Failure): boolean {
+    const reserves = reason === 'CONNECTION_LOST' ? 2 : 1;
+    return this.spent + 1 <= reserves * RESERVE;
   }
 
   earn(): void {

@@ -358,7 +358,7 @@ export class Call<R extends Request> {
       persistent: this.rules.persistent ?? false,
       earlierFailures: this.failures,
       millisLeft: this.scope.deadline - performance.now(),
-      hasBudget: host.budget.available,
+      hasBudget: host.budget.allowsRetryAfter(failure),
     };
     const decision = decide(situation, { ...failure, redirect });
     if (decision.next === 'fail') {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type EventEmitter } from 'node:events';
+import { type EventEmitter, once } from 'node:events';
 import { test } from 'node:test';
 import type { Bucket } from '../src/bucket.js';
 import { latest, text } from '../src/index.js';
@@ -113,6 +113,22 @@ void test('nothing is hedged without budget', async (context) => {
   const get = watched(bucket('default').get('key'));
   await pass(1000);
   assert.deepEqual([get.ended, session.counters.retries], [false, 0]);
+});
+
+void test('reads survive a lost connection after hedges have used up the budget', async (context) => {
+  const { a, b, session, bucket, pass, received } = await cluster(context);
+  for (let spent = 0; spent < 97; spent++) session.budget.spend();
+  b.siblings = [{ value: Buffer.from('value') }];
+  a.freeze();
+  const batch = once(a, 'batch') as Promise<[EventEmitter]>;
+  const gets = Array.from({ length: 5 }, (_, number) => watched(bucket('default').get(`key${number}`)));
+  const [stream] = await batch;
+  await pass(DETECTION_MILLIS);
+  await until(() => a.operations.length === 5 && gets.filter(({ ended }) => ended).length === 3);
+  assert.deepEqual([received(), session.budget.available], [[5, 3, 0], false]);
+
+  stream.emit('error', new Error('the node has died'));
+  assert.deepEqual(await Promise.all(gets.map(({ call }) => call)), Array(5).fill('value'));
 });
 
 for (const reason of ['NODE_STARTING', 'OVERLOADED']) {

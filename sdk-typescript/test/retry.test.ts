@@ -107,3 +107,13 @@ void test('the budget holds at most 100 retries, and ten calls earn one', () => 
   };
   assert.deepEqual([5000, 0, 35].map(retriesAfter), [100, 0, 3]);
 });
+
+void test('only a lost connection overdraws the budget, and by one reserve', () => {
+  const retriesAfter = (failure: Failure) => {
+    const budget = new RetryBudget();
+    let retries = 0;
+    for (; budget.allowsRetryAfter(failure); retries++) budget.spend();
+    return retries;
+  };
+  assert.deepEqual([sent('OVERLOADED'), sent('CONNECTION_LOST')].map(retriesAfter), [100, 200]);
+});

@@ -101,7 +101,7 @@ class Call(Generic[Response]):
             if better is None and attempt.result and not self._earlier_has_won():
                 error = attempt.result
                 failure = self._record(router, node, attempt, error)
-                better = await self._carry_out(router, node, decide(self._situation(router, node), failure))
+                better = await self._carry_out(router, node, decide(self._situation(router, node, failure), failure))
             node = None if self._earlier_has_won() else better
 
         if self._hedged:
@@ -280,15 +280,18 @@ class Call(Generic[Response]):
         linearizable = router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE
         return linearizable and not self._was_hedged() and isinstance(self._request, _WRITES) and self._request.options.attempt == 2
 
-    def _situation(self, router: Router, node: Node) -> Situation:
+    def _is_owner(self, router: Router, node: Node) -> bool:
+        return node.address in router.state.ring.owners(self.target.bucket, self.target.key)
+
+    def _situation(self, router: Router, node: Node, failure: Failure) -> Situation:
         pinned = self._only_boot is not None
         return Situation(
             failures=self._failures,
             seconds_left=self.target.deadline - time.monotonic(),
-            has_budget=router.state.budget.available,
+            has_budget=router.state.budget.allows_retry_after(failure),
             persistent=self._retries.persistent,
             pinned=pinned,
-            at_owner=node.address in router.state.ring.owners(self.target.bucket, self.target.key),
+            at_owner=self._is_owner(router, node),
             can_start_over=pinned and self._retries.can_start_over(),
         )
 
@@ -307,7 +310,7 @@ class Call(Generic[Response]):
                 return router.choose(self._route())
             case Next.SAME_BOOT:
                 # The ring may have changed during the delay.
-                return failed if self._situation(router, failed).at_owner else None
+                return failed if self._is_owner(router, failed) else None
             case Next.START_OVER:
                 self.start_over = True
             case Next.OUT_OF_BUDGET:

@@ -152,6 +152,11 @@ class RetryBudget:
     def available(self) -> bool:
         return self._spent + 1 <= RESERVE_RETRIES
 
+    def allows_retry_after(self, failure: Failure) -> bool:
+        """A lost connection may overdraw a second reserve, since hedges may have spent the first just before a node dies."""
+        reserves = 2 if failure.reason == "CONNECTION_LOST" else 1
+        return self._spent + 1 <= reserves * RESERVE_RETRIES
+
     def earn(self) -> None:
         if self._spent > 0:
             self._spent -= RETRIES_PER_CALL

@@ -551,7 +551,9 @@ final class Engine implements Cluster.Listener {
         long nowNanos = System.nanoTime();
         long delayNanos = Math.max(decision.delayNanos(), cluster.gateways().pauseNanos(call, failure));
         boolean inTime = nowNanos + delayNanos < call.deadlineNanos;
-        if (decision.next() == RetryPolicy.Next.FAIL || !inTime || (decision.costsBudget() && !budget.tryRetry())) {
+        if (decision.next() == RetryPolicy.Next.FAIL
+                || !inTime
+                || (decision.costsBudget() && !budget.tryRetryAfter(failure.kind()))) {
             fail(call, call.failure());
             return;
         }

@@ -263,7 +263,10 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
-        /** Retries and hedges that may be made at once, beyond the tenth of the requests that may be retries at any time; 100. */
+        /**
+         * Retries and hedges that may be made at once, beyond the tenth of the requests that may be retries at any time; 100. Calls whose connection is lost
+         * may make as many more.
+         */
         public Builder retryReserve(int retries) {
             retryReserve = checkPositive("retryReserve", retries);
             return this;

@@ -1,5 +1,7 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.transport.Failure;
+
 /**
  * Lets retries and hedges be a tenth of the requests, with a small reserve for the moment a node dies with many requests on it. Without it, clients
  * multiply the load of a cluster exactly when it has too much. Confined to the client's loop.
@@ -21,22 +23,34 @@ final class RetryBudget {
     }
 
     boolean tryRetry() {
-        boolean granted = tryHedge();
-        refused += granted ? 0 : 1;
-        return granted;
+        return counted(take(0));
+    }
+
+    /** A lost connection may overdraw a second reserve, since hedges may have spent the first just before a node dies. */
+    boolean tryRetryAfter(Failure.Kind failure) {
+        return counted(take(failure == Failure.Kind.LOST ? capacity : 0));
     }
 
     /** A refusal is not counted, since the call loses nothing and asks again at each sweep. */
     boolean tryHedge() {
-        if (tokens < 1) {
+        return take(0);
+    }
+
+    /** Retries that were not made for lack of budget. */
+    long refused() {
+        return refused;
+    }
+
+    private boolean take(double overdraft) {
+        if (tokens + overdraft < 1) {
             return false;
         }
         tokens--;
         return true;
     }
 
-    /** Retries that were not made for lack of budget. */
-    long refused() {
-        return refused;
+    private boolean counted(boolean granted) {
+        refused += granted ? 0 : 1;
+        return granted;
     }
 }

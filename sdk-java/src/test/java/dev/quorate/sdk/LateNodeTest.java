@@ -217,6 +217,20 @@ class LateNodeTest {
     }
 
     @Test
+    void readsSurviveALostConnectionAfterHedgesHaveUsedUpTheBudget() {
+        builder.retryReserve(3);
+        List<CompletableFuture<Versioned<String>>> reads = sentToSickNode(
+                5,
+                () -> IntStream.range(0, 5).mapToObj(i -> bucket.getAsync("k")).toList());
+        await().until(() -> reads.stream().filter(CompletableFuture::isDone).count() == 3);
+
+        sick.kill();
+
+        reads.forEach(CompletableFuture::join);
+        assertThat(fit.count("get")).isEqualTo(5);
+    }
+
+    @Test
     void aCompareAndSetIsHedgedAsTheSecondAttemptOfTheSameRequest() {
         assertThat(compareAndSet().join().report().coordinator()).isEqualTo(fit.id);
 

@@ -159,4 +159,18 @@ class RetryPolicyTest {
         assertThat(retries).isBetween(100, 105);
         assertThat(budget.refused()).isPositive();
     }
+
+    @Test
+    void onlyALostConnectionOverdrawsTheBudgetAndByOneReserve() {
+        for (Failure.Kind kind : Failure.Kind.values()) {
+            RetryBudget budget = new RetryBudget(5);
+            int retries = 0;
+            while (budget.tryRetryAfter(kind)) {
+                retries++;
+            }
+            assertThat(retries).as("%s", kind).isEqualTo(kind == Failure.Kind.LOST ? 10 : 5);
+            assertThat(budget.refused()).isEqualTo(1);
+            assertThat(budget.tryHedge()).isFalse();
+        }
+    }
 }
