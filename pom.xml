@@ -23,6 +23,7 @@
     <module>certificates</module>
     <module>node</module>
     <module>sdk-java</module>
+    <module>redis</module>
     <module>cli</module>
     <module>benchmarks</module>
     <module>distribution</module>
@@ -155,6 +156,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-benchmarks</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${common-protos.version}</version></dependency>

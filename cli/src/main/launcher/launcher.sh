@@ -12,7 +12,7 @@ options_folder="$home/node/server/src/main/conf"
 launcher_sources="pom.xml proto/kv/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
     node/simulation/pom.xml node/simulation/src/main node/server/pom.xml node/server/src/main/java
     node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main cli/pom.xml cli/src/main/java
-    certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main"
+    certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main redis/pom.xml redis/src/main"
 # The caller may have variables of these names.
 unpacked=
 waited=
@@ -193,7 +193,7 @@ build() {
 # The list has the path of each jar at the time of the build. Jars of the checkout itself are taken from where it is now: one that was moved or copied must
 # not run the classes of the old one. The others are in the local repository of Maven, which may belong to another user or machine.
 #
-# The libraries for CSV and Redis go into import_jars instead, each after a colon. The JVM opens every jar of its class path, which would slow all commands.
+# The gateway and the libraries for CSV and Redis go into import_jars instead, each after a colon. The JVM opens every jar of its class path, which would slow all commands.
 find_jars() {
     classpath=$1
     import_jars=
@@ -221,7 +221,7 @@ find_jars() {
         [ -f "$entry" ] || break
         [ ! "$entry" -nt "$newest" ] || newest=$entry
         case ${entry##*/} in
-        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2*)
+        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2* | quorate-redis-*)
             if [ "${2##*/}" != kvnode.classpath ]; then
                 import_jars=$import_jars:$entry
                 continue

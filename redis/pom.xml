@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>1.0.0</version>
+  </parent>
+  <artifactId>quorate-redis</artifactId>
+  <name>Quorate gateway for Redis clients</name>
+  <description>kvctl redis: serves linearizable buckets to Redis clients, as a client of the Java SDK.</description>
+  <dependencies>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <!-- For seeds and planted mistakes. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,99 @@
+package dev.quorate.redis.commands;
+
+import dev.quorate.redis.protocol.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * A pattern of {@code SCAN} and {@code KEYS}, with {@code *}, {@code ?}, classes and backslashes as in Redis. After a mismatch only the latest star takes
+ * one more byte, so a match costs at most the square of the key's length, however many stars there are.
+ */
+public final class Glob {
+    /** Room for the longest key with every byte escaped. */
+    private static final int LONGEST_BYTES = 8 << 10;
+
+    private static final int ALL_BYTES = 256;
+
+    /** Recognised by its identity. */
+    private static final BitSet STAR = new BitSet();
+
+    /** For each place, the bytes that it accepts. */
+    private final List<BitSet> places = new ArrayList<>();
+
+    public Glob(Bytes pattern) {
+        if (pattern.length() > LONGEST_BYTES) {
+            throw Refusal.limit(
+                    "the size of a pattern",
+                    "the pattern has " + pattern.length() + " bytes, more than the limit of " + LONGEST_BYTES);
+        }
+        ByteBuffer in = ByteBuffer.wrap(pattern.array());
+        while (in.hasRemaining()) {
+            int next = take(in);
+            BitSet accepted = next == '*' ? STAR : new BitSet();
+            switch (next) {
+                case '*' -> {}
+                case '?' -> accepted.set(0, ALL_BYTES);
+                case '[' -> readClass(in, accepted);
+                default -> accepted.set(next == '\\' && in.hasRemaining() ? take(in) : next);
+            }
+            places.add(accepted);
+        }
+    }
+
+    public boolean matches(Bytes key) {
+        byte[] bytes = key.array();
+        int place = 0;
+        int index = 0;
+        int afterStar = -1;
+        int starEnd = 0;
+        while (index < bytes.length) {
+            if (place < places.size() && places.get(place) == STAR) {
+                afterStar = ++place;
+                starEnd = index;
+            } else if (place < places.size() && places.get(place).get(bytes[index] & 0xFF)) {
+                place++;
+                index++;
+            } else if (afterStar >= 0) {
+                place = afterStar;
+                index = ++starEnd;
+            } else {
+                return false;
+            }
+        }
+        while (place < places.size() && places.get(place) == STAR) {
+            place++;
+        }
+        return place == places.size();
+    }
+
+    /** A class without its closing bracket ends with the pattern. */
+    private static void readClass(ByteBuffer in, BitSet accepted) {
+        boolean negated = in.hasRemaining() && in.get(in.position()) == '^';
+        if (negated) {
+            in.get();
+        }
+        while (in.hasRemaining()) {
+            int next = take(in);
+            if (next == '\\' && in.hasRemaining()) {
+                accepted.set(take(in));
+            } else if (next == ']') {
+                break;
+            } else if (in.remaining() >= 2 && in.get(in.position()) == '-') {
+                in.get();
+                int other = take(in);
+                accepted.set(Math.min(next, other), Math.max(next, other) + 1);
+            } else {
+                accepted.set(next);
+            }
+        }
+        if (negated) {
+            accepted.flip(0, ALL_BYTES);
+        }
+    }
+
+    private static int take(ByteBuffer in) {
+        return in.get() & 0xFF;
+    }
+}

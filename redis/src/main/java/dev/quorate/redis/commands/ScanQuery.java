@@ -1,0 +1,64 @@
+package dev.quorate.redis.commands;
+
+import dev.quorate.redis.protocol.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The arguments of one {@code SCAN}.
+ *
+ * @param cursor the first {@link #CURSOR_BITS} bits of the hash at which the page begins
+ * @param count how many keys the page examines, before the pattern and the type are applied
+ * @param type as {@code TYPE} answers it
+ */
+public record ScanQuery(
+        long cursor,
+        int count,
+        @Nullable Glob pattern,
+        @Nullable String type) {
+    /** JavaScript's numbers hold that many exactly. */
+    public static final int CURSOR_BITS = 52;
+
+    public static final int LARGEST_COUNT = 1000;
+
+    /** COUNT is only a hint, and a page of ten keys would cost the nodes nearly as much. */
+    private static final int SMALLEST_COUNT = 100;
+
+    public static ScanQuery of(List<Bytes> request) {
+        long cursor = request.get(1).asNumber().orElse(-1);
+        if (cursor >>> CURSOR_BITS != 0) {
+            throw new CommandError("ERR invalid cursor");
+        }
+        long count = SMALLEST_COUNT;
+        Bytes pattern = null;
+        String type = null;
+        for (int i = 2; i < request.size(); i += 2) {
+            if (i + 1 == request.size()) {
+                throw CommandError.syntax();
+            }
+            Bytes value = request.get(i + 1);
+            switch (request.get(i).asWord()) {
+                case "count" -> count = CommandError.number(value);
+                case "match" -> pattern = value;
+                case "type" -> type = value.asWord();
+                default -> throw CommandError.syntax();
+            }
+            if (count < 1) {
+                throw CommandError.syntax();
+            }
+        }
+        int bounded = (int) Math.max(SMALLEST_COUNT, Math.min(count, LARGEST_COUNT));
+        return new ScanQuery(cursor, bounded, pattern == null ? null : new Glob(pattern), type);
+    }
+
+    public ScanQuery from(long nextCursor) {
+        return new ScanQuery(nextCursor, count, pattern, type);
+    }
+
+    /** @param stored needed only if the query has a type */
+    public boolean selects(Bytes key, @Nullable Bytes stored) {
+        return (pattern == null || pattern.matches(key))
+                && (type == null
+                        || (stored != null && ValueFormat.typeOf(stored).word().equals(type)));
+    }
+}

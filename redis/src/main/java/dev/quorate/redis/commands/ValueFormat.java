@@ -1,0 +1,117 @@
+package dev.quorate.redis.commands;
+
+import dev.quorate.redis.protocol.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * How Redis values are stored in a bucket. A string is stored byte for byte, so that SDKs, backups and imports share it. A hash, and a string that begins
+ * with the marker, are stored as the marker, a type byte and the content. Stored data depends on this format, so it may only gain types.
+ */
+public final class ValueFormat {
+    /** No UTF-8 text contains its first or its last byte. */
+    private static final byte[] MARKER = {(byte) 0xFF, 'Q', 'R', 'E', 'D', 'I', 'S', (byte) 0xFE};
+
+    private static final byte STRING = 's';
+    private static final byte HASH = 'h';
+
+    static final int HEADER_BYTES = MARKER.length + 1;
+
+    public enum Type {
+        NONE,
+        STRING,
+        HASH,
+        /** It has the marker, and a type byte that this release does not know. */
+        UNKNOWN;
+
+        /** As {@code TYPE} answers it. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private ValueFormat() {}
+
+    public static Bytes ofString(Bytes string) {
+        return hasMarker(string)
+                ? Bytes.wrap(header(STRING, string.length()).put(string.array()).array())
+                : string;
+    }
+
+    /** Each name and each value follows its length, which has four bytes, big-endian. The fields keep the map's order. */
+    public static Bytes ofHash(Map<Bytes, Bytes> fields) {
+        int size = 0;
+        for (Map.Entry<Bytes, Bytes> field : fields.entrySet()) {
+            size = Math.addExact(size, fieldBytes(field.getKey(), field.getValue()));
+        }
+        ByteBuffer out = header(HASH, size);
+        fields.forEach((name, value) -> out.putInt(name.length())
+                .put(name.array())
+                .putInt(value.length())
+                .put(value.array()));
+        return Bytes.wrap(out.array());
+    }
+
+    public static Type typeOf(Bytes stored) {
+        if (!hasMarker(stored)) {
+            return Type.STRING;
+        }
+        return switch (stored.length() < HEADER_BYTES ? 0 : stored.array()[MARKER.length]) {
+            case STRING -> Type.STRING;
+            case HASH -> Type.HASH;
+            default -> Type.UNKNOWN;
+        };
+    }
+
+    /** @param stored of the type {@code STRING} */
+    static Bytes string(Bytes stored) {
+        return hasMarker(stored)
+                ? Bytes.wrap(Arrays.copyOfRange(stored.array(), HEADER_BYTES, stored.length()))
+                : stored;
+    }
+
+    /** @param stored of the type {@code HASH} */
+    static Map<Bytes, Bytes> hash(Bytes stored) {
+        ByteBuffer in = ByteBuffer.wrap(stored.array()).position(HEADER_BYTES);
+        Map<Bytes, Bytes> fields = new LinkedHashMap<>();
+        do {
+            if (fields.put(piece(in), piece(in)) != null) {
+                throw unreadable();
+            }
+        } while (in.hasRemaining());
+        return fields;
+    }
+
+    static int fieldBytes(Bytes name, Bytes value) {
+        return 2 * Integer.BYTES + name.length() + value.length();
+    }
+
+    static Refusal unreadable() {
+        return new Refusal(
+                Refusal.Kind.FAILED,
+                "a value in an unknown format",
+                "the key's value has the gateway's marker, but no format that this release can read; nothing was written. Replace it with SET, or delete it");
+    }
+
+    private static Bytes piece(ByteBuffer in) {
+        int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw unreadable();
+        }
+        byte[] piece = new byte[length];
+        in.get(piece);
+        return Bytes.wrap(piece);
+    }
+
+    private static ByteBuffer header(byte type, int contentBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + contentBytes).put(MARKER).put(type);
+    }
+
+    private static boolean hasMarker(Bytes bytes) {
+        return bytes.length() >= MARKER.length
+                && Arrays.equals(bytes.array(), 0, MARKER.length, MARKER, 0, MARKER.length);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorate.redis.protocol;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An answer to a command, whichever protocol carries it. The texts of {@link Status} and {@link Failure} have one character for each byte. */
+public sealed interface Reply {
+    Reply OK = new Status("OK");
+    Reply NIL = new Nil();
+
+    /** What an element takes beside its content, which is more on the heap than on the wire. */
+    int ELEMENT_BYTES = 32;
+
+    /** The memory that this reply counts for. It is never less than its encoding. */
+    default long weightBytes() {
+        return ELEMENT_BYTES;
+    }
+
+    static Reply of(long number) {
+        return new Int(number);
+    }
+
+    /** 1 or 0. */
+    static Reply of(boolean yes) {
+        return new Int(yes ? 1 : 0);
+    }
+
+    static Reply of(@Nullable Bytes bytes) {
+        return bytes == null ? NIL : new Bulk(bytes);
+    }
+
+    static Reply bulk(String text) {
+        return new Bulk(Bytes.utf8(text));
+    }
+
+    /** These replies end at the first line break, so one inside would let its author forge the next reply. */
+    private static String oneLine(String text) {
+        return text.replace('\r', ' ').replace('\n', ' ');
+    }
+
+    private static long weightOf(List<Reply> elements) {
+        long sum = ELEMENT_BYTES;
+        for (Reply element : elements) {
+            sum += element.weightBytes();
+        }
+        return sum;
+    }
+
+    record Status(String text) implements Reply {
+        public Status {
+            text = oneLine(text);
+        }
+
+        @Override
+        public long weightBytes() {
+            return (long) ELEMENT_BYTES + text.length();
+        }
+    }
+
+    /** An error. Its text begins with a code such as {@code ERR}. */
+    record Failure(String text) implements Reply {
+        public Failure {
+            text = oneLine(text);
+        }
+
+        @Override
+        public long weightBytes() {
+            return (long) ELEMENT_BYTES + text.length();
+        }
+    }
+
+    record Int(long value) implements Reply {}
+
+    record Nil() implements Reply {}
+
+    record Bulk(Bytes bytes) implements Reply {
+        @Override
+        public long weightBytes() {
+            return (long) ELEMENT_BYTES + bytes.length();
+        }
+    }
+
+    /** Text for people, which RESP3 marks as such. RESP2 sends a bulk string. */
+    record Verbatim(Bytes bytes) implements Reply {
+        @Override
+        public long weightBytes() {
+            return (long) ELEMENT_BYTES + bytes.length();
+        }
+    }
+
+    /** Arrays are weighed and encoded by recursion, so whatever builds them from a client's input must bound their depth. */
+    record Array(List<Reply> elements) implements Reply {
+        @Override
+        public long weightBytes() {
+            return weightOf(elements);
+        }
+    }
+
+    /** A map, with names and values in turn. RESP2 sends it as an array. */
+    record Pairs(List<Reply> elements) implements Reply {
+        @Override
+        public long weightBytes() {
+            return weightOf(elements);
+        }
+    }
+}

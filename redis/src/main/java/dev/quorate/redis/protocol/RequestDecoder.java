@@ -1,0 +1,248 @@
+package dev.quorate.redis.protocol;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the requests of one connection, from pieces of any size. A request is a flat array of bulk strings, so the decoder has no recursion, and it
+ * allocates only what its limits and the gateway's memory allow. A request that is too large is reported as soon as a header shows that. Its remaining
+ * bytes are skipped, and the connection stays usable.
+ */
+public final class RequestDecoder {
+    /** Of a request as it is sent. */
+    public static final int MOST_BYTES = 4 << 20;
+
+    public static final int MOST_BYTES_BEFORE_AUTH = 4 << 10;
+
+    /** The command's name counts too. */
+    public static final int MOST_ARGUMENTS = 10_000;
+
+    /** What an argument takes on the heap beside its content. */
+    public static final int ARGUMENT_BYTES = 48;
+
+    /** Redis takes a longer bulk string for a broken stream, too. */
+    private static final long LONGEST_BULK = 512 << 20;
+
+    /** A type, a number of 64 bits and a carriage return. */
+    private static final int LONGEST_LINE = 22;
+
+    private static final List<Bytes> PING = List.of(Bytes.utf8("PING"));
+
+    /** What {@link #next} has found. */
+    public sealed interface Event {}
+
+    /** @param wireBytes its size as it was sent */
+    public record Request(List<Bytes> arguments, int wireBytes) implements Event {}
+
+    /** The decoder has dropped the arguments that it had, and skips the others. */
+    public record Oversized(String cause) implements Event {}
+
+    /** The start of the next request is unknown, so the decoder ignores all further input. */
+    public record Malformed(String cause) implements Event {}
+
+    public enum Wait implements Event {
+        /** All input is consumed. */
+        FOR_INPUT,
+        /** The next argument was refused its memory. Call again later, or {@link #skipRequest}. */
+        FOR_MEMORY
+    }
+
+    private enum Stage {
+        COUNT,
+        LENGTH,
+        MEMORY,
+        CONTENT,
+        RETURN,
+        NEWLINE,
+        BROKEN
+    }
+
+    private final LongPredicate reserve;
+    private final byte[] line = new byte[LONGEST_LINE];
+    private int lineLength;
+    private Stage stage = Stage.COUNT;
+    private List<Bytes> arguments = List.of();
+    private byte[] argument = Bytes.EMPTY.array();
+    private long argumentsLeft;
+    private int bytesLeft;
+    private long wireBytes;
+    private boolean skipping;
+
+    /** @param reserve is asked for the memory of each argument, in bytes, before that is allocated */
+    public RequestDecoder(LongPredicate reserve) {
+        this.reserve = reserve;
+    }
+
+    /** Consumes input up to the next event. */
+    public Event next(ByteBuffer input, boolean authenticated) {
+        while (input.hasRemaining()) {
+            Event event = switch (stage) {
+                case COUNT, LENGTH -> header(input.get(), authenticated);
+                case MEMORY -> allocate();
+                case CONTENT -> content(input);
+                case RETURN -> expect('\r', input.get(), Stage.NEWLINE);
+                case NEWLINE -> endOfArgument(input.get());
+                case BROKEN -> {
+                    input.position(input.limit());
+                    yield null;
+                }
+            };
+            if (event != null) {
+                return event;
+            }
+        }
+        return Wait.FOR_INPUT;
+    }
+
+    /** Gives up the request that waits for memory. No event follows for it. */
+    public void skipRequest() {
+        skipping = true;
+        arguments = List.of();
+    }
+
+    private @Nullable Event header(byte next, boolean authenticated) {
+        if (lineLength == 0 && stage == Stage.LENGTH && next != '$') {
+            boolean printable = next >= ' ' && next <= '~';
+            return malformed("expected '$', got '" + (printable ? (char) next : '?') + "'");
+        }
+        if (next != '\n') {
+            if (lineLength == LONGEST_LINE) {
+                return invalidLine();
+            }
+            line[lineLength++] = next;
+            return null;
+        }
+        int length = lineLength;
+        lineLength = 0;
+        if (stage == Stage.COUNT && (length == 0 || line[0] != '*')) {
+            return inline(new String(line, 0, length, ISO_8859_1).strip(), length + 1);
+        }
+        OptionalLong number = line[length - 1] == '\r'
+                ? Bytes.wrap(Arrays.copyOfRange(line, 1, length - 1)).asNumber()
+                : OptionalLong.empty();
+        if (number.isEmpty()) {
+            return invalidLine();
+        }
+        return stage == Stage.COUNT
+                ? count(number.getAsLong(), length + 1, authenticated)
+                : length(number.getAsLong(), length + 1, authenticated);
+    }
+
+    /** Health checks send PING as a line. Any other line ends the connection, so that the request of a web page never gets as far as its body. */
+    private @Nullable Event inline(String text, int bytes) {
+        if (text.isEmpty()) {
+            return null;
+        }
+        return text.equalsIgnoreCase("ping") ? new Request(PING, bytes) : notAnArray();
+    }
+
+    private @Nullable Event count(long count, int headerBytes, boolean authenticated) {
+        if (count > Integer.MAX_VALUE) {
+            return invalidLine();
+        }
+        if (count <= 0) {
+            return null;
+        }
+        stage = Stage.LENGTH;
+        argumentsLeft = count;
+        wireBytes = headerBytes;
+        skipping = false;
+        arguments = new ArrayList<>();
+        if (count <= MOST_ARGUMENTS) {
+            return null;
+        }
+        return authenticated
+                ? oversized("the command has " + count + " arguments, more than the limit of " + MOST_ARGUMENTS)
+                : malformed("unauthenticated multibulk length");
+    }
+
+    private @Nullable Event length(long length, int headerBytes, boolean authenticated) {
+        if (length < 0 || length > LONGEST_BULK) {
+            return invalidLine();
+        }
+        stage = Stage.MEMORY;
+        bytesLeft = (int) length;
+        wireBytes += headerBytes + length + 2;
+        if (!authenticated && wireBytes > MOST_BYTES_BEFORE_AUTH) {
+            return malformed("unauthenticated bulk length");
+        }
+        return skipping || wireBytes <= MOST_BYTES
+                ? null
+                : oversized("the command has at least " + wireBytes + " bytes, more than the limit of " + MOST_BYTES);
+    }
+
+    private @Nullable Event allocate() {
+        if (!skipping) {
+            if (!reserve.test((long) bytesLeft + ARGUMENT_BYTES)) {
+                return Wait.FOR_MEMORY;
+            }
+            argument = new byte[bytesLeft];
+        }
+        stage = Stage.CONTENT;
+        return null;
+    }
+
+    private @Nullable Event content(ByteBuffer input) {
+        int count = Math.min(bytesLeft, input.remaining());
+        if (skipping) {
+            input.position(input.position() + count);
+        } else {
+            input.get(argument, argument.length - bytesLeft, count);
+        }
+        bytesLeft -= count;
+        if (bytesLeft == 0) {
+            stage = Stage.RETURN;
+        }
+        return null;
+    }
+
+    private @Nullable Event expect(char expected, byte next, Stage then) {
+        stage = then;
+        return next == expected ? null : malformed("a bulk string is longer than its header says");
+    }
+
+    private @Nullable Event endOfArgument(byte next) {
+        Event malformed = expect('\n', next, --argumentsLeft == 0 ? Stage.COUNT : Stage.LENGTH);
+        if (malformed != null || skipping) {
+            return malformed;
+        }
+        arguments.add(Bytes.wrap(argument));
+        argument = Bytes.EMPTY.array();
+        if (argumentsLeft > 0) {
+            return null;
+        }
+        Request request = new Request(arguments, (int) wireBytes);
+        arguments = List.of();
+        return request;
+    }
+
+    private Event oversized(String cause) {
+        skipRequest();
+        return new Oversized(cause);
+    }
+
+    private Event invalidLine() {
+        if (stage == Stage.LENGTH) {
+            return malformed("invalid bulk length");
+        }
+        return line[0] == '*' ? malformed("invalid multibulk length") : notAnArray();
+    }
+
+    private Event notAnArray() {
+        return malformed("a command must be an array of bulk strings; the only inline command is PING");
+    }
+
+    private Event malformed(String cause) {
+        stage = Stage.BROKEN;
+        arguments = List.of();
+        argument = Bytes.EMPTY.array();
+        return new Malformed(cause);
+    }
+}

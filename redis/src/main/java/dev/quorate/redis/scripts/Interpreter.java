@@ -1,0 +1,43 @@
+package dev.quorate.redis.scripts;
+
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.List;
+
+/** Compiles and runs scripts. Each worker thread has an interpreter of its own, which no other thread uses. */
+public interface Interpreter extends AutoCloseable {
+    /** The commands that a running script calls. */
+    interface Calls {
+        /**
+         * Runs a command on the script's key. An error that Redis has too comes back as a {@link Reply.Failure}.
+         *
+         * @param request the command's name and its arguments
+         * @throws Refusal which should end the script at once. It is the reply even if the script catches it
+         */
+        Reply call(List<Bytes> request);
+    }
+
+    /** Opens the interpreter of the calling thread. */
+    static Interpreter open() {
+        throw new Refusal(Refusal.Kind.UNSUPPORTED, "EVAL", "this build has no Lua interpreter; nothing was written");
+    }
+
+    /**
+     * It is called before each run, so it should remember what it has compiled.
+     *
+     * @throws CommandError with the text of Redis, if the source does not compile
+     */
+    void compile(Script script);
+
+    /**
+     * Runs a script that compiles. It runs again if its step is repeated.
+     *
+     * @return the script's result, or its error; either keeps what the script has changed
+     * @throws Refusal for an exceeded limit, which discards what the script has changed
+     */
+    Reply run(Script script, List<Bytes> keys, List<Bytes> arguments, Calls calls);
+
+    @Override
+    void close();
+}

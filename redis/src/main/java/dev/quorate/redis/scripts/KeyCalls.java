@@ -1,0 +1,68 @@
+package dev.quorate.redis.scripts;
+
+import dev.quorate.redis.commands.Command;
+import dev.quorate.redis.commands.CommandError;
+import dev.quorate.redis.commands.KeyState;
+import dev.quorate.redis.commands.Plan;
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the calls of one run of a script to the state of its declared key. It remembers a refusal, so that the script cannot swallow that with pcall. */
+final class KeyCalls implements Interpreter.Calls {
+    private final @Nullable Bytes key;
+    private final KeyState state;
+    private @Nullable Refusal refusal;
+
+    /** @param key null if the script has declared none */
+    KeyCalls(@Nullable Bytes key, KeyState state) {
+        this.key = key;
+        this.state = state;
+    }
+
+    @Override
+    public Reply call(List<Bytes> request) {
+        throwIfRefused();
+        if (request.isEmpty()) {
+            return new Reply.Failure("ERR Please specify at least one argument for this redis lib call");
+        }
+        try {
+            return apply(Command.of(request), request);
+        } catch (CommandError wrongArity) {
+            return new Reply.Failure("ERR Wrong number of args calling Redis command from script");
+        } catch (Refusal refused) {
+            refusal = refused;
+            throw refused;
+        }
+    }
+
+    void throwIfRefused() {
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    private Reply apply(Command command, List<Bytes> request) {
+        if (!command.isPure()) {
+            throw new Refusal(
+                    Refusal.Kind.UNSUPPORTED,
+                    command.title() + " in a script",
+                    "the Quorate gateway does not serve " + command.title() + " in a script; nothing was written");
+        }
+        Plan plan = command.plan(request);
+        List<Reply> replies = new ArrayList<>();
+        for (Plan.Part part : plan.parts()) {
+            if (part.key() != null && !part.key().equals(key)) {
+                throw new Refusal(
+                        Refusal.Kind.SEVERAL_KEYS,
+                        "an undeclared key in a script",
+                        "a script may use only the one key that it declares in KEYS; nothing was written");
+            }
+            replies.add(part.operation().replyTo(state));
+        }
+        return plan.answer().apply(replies);
+    }
+}

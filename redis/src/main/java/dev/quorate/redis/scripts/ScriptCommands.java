@@ -1,0 +1,130 @@
+package dev.quorate.redis.scripts;
+
+import dev.quorate.redis.commands.Command;
+import dev.quorate.redis.commands.CommandError;
+import dev.quorate.redis.commands.Operation;
+import dev.quorate.redis.commands.Plan;
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code EVAL}, {@code EVALSHA} and {@code SCRIPT}, with the scripts that this gateway knows. A script is known from the moment its command is planned, and is
+ * forgotten if it then fails to compile. That is because clients pipeline an {@code EVALSHA} right behind the {@code EVAL} or {@code SCRIPT LOAD}.
+ */
+public final class ScriptCommands {
+    private static final int MOST_SCRIPTS = 1000;
+
+    /** The one that was used longest ago comes first. Guarded by this object, because workers remove scripts. */
+    private final Map<String, Script> known = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long evictions;
+
+    /**
+     * @param command of the group {@code SCRIPTS}. The parts of its plan must run on the {@link Workers}
+     * @throws CommandError for wrong arguments, or an unknown digest
+     */
+    public Plan plan(Command command, List<Bytes> request) {
+        return switch (command) {
+            case EVAL, EVALSHA -> evaluation(command, request);
+            case SCRIPT_LOAD -> load(remember(request.get(2)));
+            case SCRIPT_EXISTS ->
+                Plan.of(new Reply.Array(request.stream()
+                        .skip(2)
+                        .map(digest -> Reply.of(find(digest) != null))
+                        .toList()));
+            case SCRIPT_FLUSH -> flush(request.subList(2, request.size()));
+            default -> throw new IllegalArgumentException(command + " is no command for scripts");
+        };
+    }
+
+    public synchronized int count() {
+        return known.size();
+    }
+
+    public synchronized long evictions() {
+        return evictions;
+    }
+
+    private Plan evaluation(Command command, List<Bytes> request) {
+        long keyCount = CommandError.number(request.get(2));
+        if (keyCount > request.size() - 3) {
+            throw new CommandError("ERR Number of keys can't be greater than number of args");
+        }
+        if (keyCount < 0) {
+            throw new CommandError("ERR Number of keys can't be negative");
+        }
+        List<Bytes> keys = request.subList(3, 3 + (int) keyCount);
+        List<Bytes> arguments = request.subList(3 + (int) keyCount, request.size());
+        Bytes key = keys.isEmpty() ? null : keys.get(0);
+        if (!keys.stream().allMatch(other -> other.equals(key))) {
+            throw new Refusal(
+                    Refusal.Kind.SEVERAL_KEYS,
+                    "a script with several keys",
+                    "the script declares " + keyCount
+                            + " keys, and may have only one, even with --independent-keys; nothing was written");
+        }
+        Script script = command == Command.EVAL ? remember(request.get(1)) : find(request.get(1));
+        if (script == null) {
+            throw new CommandError("NOSCRIPT No matching script. Please use EVAL.");
+        }
+        Operation run = state -> {
+            KeyCalls calls = new KeyCalls(key, state);
+            Operation lua = same -> compiled(script).run(script, keys, arguments, calls);
+            Reply reply = lua.replyTo(state);
+            calls.throwIfRefused();
+            return reply;
+        };
+        return Plan.of(new Plan.Part(key, run, true));
+    }
+
+    private Plan load(Script script) {
+        Operation compile = state -> {
+            compiled(script);
+            return Reply.bulk(script.digest());
+        };
+        return Plan.of(new Plan.Part(null, compile, true));
+    }
+
+    private Interpreter compiled(Script script) {
+        try {
+            Interpreter interpreter = Workers.interpreter();
+            interpreter.compile(script);
+            return interpreter;
+        } catch (CommandError | Refusal unusable) {
+            forget(script);
+            throw unusable;
+        }
+    }
+
+    private synchronized Plan flush(List<Bytes> options) {
+        if (options.size() > 1
+                || !options.stream().allMatch(option -> List.of("sync", "async").contains(option.asWord()))) {
+            throw new CommandError("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+        }
+        known.clear();
+        return Plan.of(Reply.OK);
+    }
+
+    private synchronized Script remember(Bytes source) {
+        Script script = Script.of(source);
+        known.put(script.digest(), script);
+        if (known.size() > MOST_SCRIPTS) {
+            known.remove(known.keySet().iterator().next());
+            evictions++;
+        }
+        return script;
+    }
+
+    private synchronized @Nullable Script find(Bytes digest) {
+        return known.get(digest.asWord());
+    }
+
+    private synchronized void forget(Script script) {
+        known.remove(script.digest());
+    }
+}
