@@ -5,6 +5,7 @@ import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.routing.KeySlots;
 import dev.quorate.sdk.routing.Ring;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,22 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
         }
         return ScanToken.at(
                 from, order == null || lastGiven == null ? options.start().lastKey() : order.placeOf(lastGiven));
+    }
+
+    /**
+     * The hash of the last entry that {@code next()} has returned, in the form that {@link ScanOptions#withHashRange} takes.
+     *
+     * @throws IllegalStateException before the first entry
+     */
+    public byte[] lastHash() {
+        if (order == null || lastGiven == null) {
+            throw new IllegalStateException("the scan of bucket '" + shape.bucket() + "' has returned no entry yet");
+        }
+        ScanToken.LastKey place = order.placeOf(lastGiven);
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(place.hashHigh())
+                .putLong(place.hashLow())
+                .array();
     }
 
     /** Reads pages until one has an entry to give; false at the end. */
