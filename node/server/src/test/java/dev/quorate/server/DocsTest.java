@@ -60,8 +60,8 @@ class DocsTest {
             assertThat(found("(quorate_[a-z][a-z_]+)", page))
                     .as("%s", page)
                     // kvctl has those.
-                    .filteredOn(
-                            name -> !metrics.contains(name) && !name.matches("quorate_(backup|machines|autoscale).*"))
+                    .filteredOn(name ->
+                            !metrics.contains(name) && !name.matches("quorate_(backup|machines|autoscale|redis).*"))
                     .isEmpty();
             assertThat(found("`((?:storage|replication|handoff|transfer|limits|listen|join)\\.[a-zA-Z]+)`", page))
                     .as("%s", page)

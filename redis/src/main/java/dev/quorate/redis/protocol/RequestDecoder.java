@@ -19,13 +19,14 @@ public final class RequestDecoder {
     /** Of a request as it is sent. */
     public static final int MOST_BYTES = 4 << 20;
 
-    public static final int MOST_BYTES_BEFORE_AUTH = 4 << 10;
+    private static final int MOST_BYTES_BEFORE_AUTH = 4 << 10;
+    private static final int MOST_ARGUMENTS_BEFORE_AUTH = 10;
 
     /** The command's name counts too. */
     public static final int MOST_ARGUMENTS = 10_000;
 
     /** What an argument takes on the heap beside its content. */
-    public static final int ARGUMENT_BYTES = 48;
+    private static final int ARGUMENT_BYTES = 48;
 
     /** Redis takes a longer bulk string for a broken stream, too. */
     private static final long LONGEST_BULK = 512 << 20;
@@ -155,12 +156,12 @@ public final class RequestDecoder {
         wireBytes = headerBytes;
         skipping = false;
         arguments = new ArrayList<>();
-        if (count <= MOST_ARGUMENTS) {
-            return null;
+        if (!authenticated && count > MOST_ARGUMENTS_BEFORE_AUTH) {
+            return malformed("unauthenticated multibulk length");
         }
-        return authenticated
-                ? oversized("the command has " + count + " arguments, more than the limit of " + MOST_ARGUMENTS)
-                : malformed("unauthenticated multibulk length");
+        return count <= MOST_ARGUMENTS
+                ? null
+                : oversized("the command has " + count + " arguments, more than the limit of " + MOST_ARGUMENTS);
     }
 
     private @Nullable Event length(long length, int headerBytes, boolean authenticated) {

@@ -18,13 +18,14 @@ import java.util.stream.Stream;
 record EditFile(Path source, List<String> imports, List<String> members, List<Edit> edits) {
     static final String FOLDER = "src/test/mistakes";
 
-    /** Tests run in the folder of their module, and may edit its classes and those of core. */
+    /** Tests run in the folder of their module, and may edit its classes. Those beside core may also edit core. */
     private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"));
 
     static List<EditFile> ofThisModule() {
         List<Path> sources = SOURCES.stream()
                 .map(folder -> folder.toAbsolutePath().normalize())
                 .distinct()
+                .filter(Files::isDirectory)
                 .flatMap(folder -> filesIn(folder).stream())
                 .toList();
         return filesIn(Path.of(FOLDER)).stream()

@@ -1,0 +1,182 @@
+package dev.quorate.redis.server;
+
+import dev.quorate.redis.commands.Refusal;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The socket of one client. It reads while its {@link Intake} can decode, and sends the answers of its {@link Pipeline}. Clients resend their commands after
+ * a disconnect, so the gateway closes a connection only after QUIT or a malformed request, and when it stops. Confined to the loop.
+ */
+final class Connection extends ChannelInboundHandlerAdapter {
+    private static final int PIECE_BYTES = 64 << 10;
+
+    /** What Netty needs for each piece that waits for the socket. */
+    private static final int PIECE_OVERHEAD_BYTES = 256;
+
+    /** A socket that is closed with unread input is reset, and the client may lose the last replies. So the client gets this long to close first. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Refusal STOPPING =
+            new Refusal(Refusal.Kind.BUSY, "the stop of the gateway", "the gateway is stopping; nothing was written");
+
+    private final Services services;
+    private final SocketChannel channel;
+    private final Session session;
+    private final Pipeline pipeline;
+    private final Intake intake;
+    private @Nullable ByteBuf output;
+    private long socketBytes;
+    private boolean scheduled;
+    private boolean closing;
+    private boolean closed;
+
+    Connection(Services services, SocketChannel channel) {
+        this.services = services;
+        this.channel = channel;
+        this.session = new Session(services, ++services.counts().connections);
+        this.pipeline = new Pipeline(services, this::wake);
+        this.intake = new Intake(services, session, pipeline, this::wake);
+    }
+
+    /** Stops reading, answers what has begun, and closes. */
+    void stop() {
+        intake.end();
+        pipeline.refuseUnstarted(STOPPING);
+        wake();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        intake.add((ByteBuf) bytes);
+        advance();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        closed = true;
+        intake.end();
+        pipeline.abandon(STOPPING);
+        wake();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (failure instanceof SSLException || failure.getCause() instanceof SSLException) {
+            // The exception quotes the client's bytes, which may be a password in plaintext.
+            services.refusals()
+                    .record(new Refusal(
+                            Refusal.Kind.MALFORMED, "TLS failed; clients need rediss:// and the authority", ""));
+        } else if (!(failure instanceof IOException)) {
+            services.refusals()
+                    .record(new Refusal(Refusal.Kind.FAILED, failure.getClass().getName() + " in a connection", ""));
+        }
+        close();
+    }
+
+    private void wake() {
+        if (!scheduled) {
+            scheduled = true;
+            services.loop().execute(() -> {
+                scheduled = false;
+                try {
+                    advance();
+                } catch (RuntimeException | OutOfMemoryError defect) {
+                    channel.pipeline().fireExceptionCaught(defect);
+                }
+            });
+        }
+    }
+
+    private void advance() {
+        do {
+            intake.decode();
+            pipeline.startTasks(takesReplies(), socketBytes);
+        } while (answer());
+        sendOutput();
+        boolean reads = !intake.hasInput();
+        if (channel.config().isAutoRead() != reads) {
+            services.counts().readingPauses += reads ? 0 : 1;
+            channel.config().setAutoRead(reads);
+        }
+        if (intake.hasEnded() && pipeline.size() == 0 && socketBytes == 0 && !closing && !closed) {
+            closing = true;
+            linger();
+        }
+    }
+
+    /** Without a password, or while the gateway is short of memory, a client must read each piece before it gets the next. */
+    private boolean takesReplies() {
+        return socketBytes == 0
+                || (socketBytes < Pipeline.MOST_UNSENT_BYTES
+                        && session.isAuthenticated()
+                        && services.replies().hasRoom(0));
+    }
+
+    /** @return whether a job has left the pipeline */
+    private boolean answer() {
+        boolean any = false;
+        while (closed || takesReplies()) {
+            Pipeline.Answer answer = pipeline.nextAnswer();
+            if (answer == null) {
+                break;
+            }
+            any = true;
+            intake.release(answer.requestBytes());
+            if (!closed) {
+                answer.protocol().encode(answer.reply(), this::append);
+            }
+        }
+        return any;
+    }
+
+    private void append(byte[] bytes) {
+        if (output == null) {
+            output = channel.alloc().ioBuffer();
+        }
+        if (output.writeBytes(bytes).readableBytes() >= PIECE_BYTES) {
+            sendOutput();
+        }
+    }
+
+    private void sendOutput() {
+        ByteBuf piece = output;
+        if (piece == null) {
+            return;
+        }
+        output = null;
+        int bytes = piece.capacity() + PIECE_OVERHEAD_BYTES;
+        socketBytes += bytes;
+        services.replies().take(bytes);
+        var unused = channel.writeAndFlush(piece).addListener(sent -> {
+            socketBytes -= bytes;
+            services.replies().release(bytes);
+            if (!sent.isSuccess()) {
+                close();
+            } else if (pipeline.size() > 0 || intake.hasEnded()) {
+                wake();
+            }
+        });
+    }
+
+    private void linger() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        ChannelFuture ended = tls == null ? channel.newSucceededFuture() : tls.closeOutbound();
+        var unused = ended.addListener(done -> {
+            var ignored = channel.shutdownOutput();
+        });
+        services.loop().after(LINGER_NANOS, this::close);
+    }
+
+    private void close() {
+        var unused = channel.close();
+    }
+}

@@ -1,0 +1,23 @@
+package dev.quorate.redis.server;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the operator has chosen for a gateway.
+ *
+ * @param metrics where {@code /metrics} and {@code /servingz} are served; null for nowhere
+ * @param independentKeys the statement that the application needs neither atomicity nor order between different keys
+ * @param deadline of a step
+ * @param passwords null if clients need none
+ * @param tls null for plaintext
+ */
+public record GatewaySettings(
+        InetSocketAddress listen,
+        @Nullable InetSocketAddress metrics,
+        boolean independentKeys,
+        Duration deadline,
+        @Nullable Passwords passwords,
+        @Nullable ServerTls tls,
+        Capacity capacity) {}

@@ -1,0 +1,153 @@
+package dev.quorate.redis.server;
+
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.protocol.RequestDecoder;
+import dev.quorate.redis.steps.Job;
+import dev.quorate.redis.steps.Loop;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Decodes the input of one connection into jobs, as far as memory allows. A connection with unanswered commands simply waits for them. One without waits for
+ * the others, but only until the deadline, since they may all hold half a command and wait too. Confined to the loop.
+ */
+final class Intake {
+    /** A connection without unanswered commands may always hold this much, so that others' large commands cannot stop its small ones. */
+    private static final int SMALL_BYTES = 8 << 10;
+
+    /** One connection gets at most this part of the budget, and one more command. */
+    private static final int SHARES = 4;
+
+    private static final int MOST_JOBS_BEFORE_AUTH = 16;
+
+    private final Services services;
+    private final Session session;
+    private final Pipeline pipeline;
+    private final Runnable wake;
+    private final RequestDecoder decoder = new RequestDecoder(this::reserve);
+    private final Deque<ByteBuf> input = new ArrayDeque<>();
+
+    /** All that the connection holds of the budget. The next two are parts of it. */
+    private long heldBytes;
+
+    private long partialBytes;
+    private long transactionBytes;
+    private boolean waits;
+    private long waitsUntilNanos;
+    private boolean ended;
+
+    Intake(Services services, Session session, Pipeline pipeline, Runnable wake) {
+        this.services = services;
+        this.session = session;
+        this.pipeline = pipeline;
+        this.wake = wake;
+    }
+
+    void add(ByteBuf bytes) {
+        if (ended) {
+            bytes.release();
+        } else {
+            input.add(bytes);
+        }
+    }
+
+    boolean hasInput() {
+        return !input.isEmpty();
+    }
+
+    /** Whether no further job will come. */
+    boolean hasEnded() {
+        return ended;
+    }
+
+    void decode() {
+        while (!input.isEmpty()
+                && pipeline.size() < (session.isAuthenticated() ? Pipeline.MOST_JOBS : MOST_JOBS_BEFORE_AUTH)) {
+            ByteBuf bytes = input.getFirst();
+            ByteBuffer view = bytes.nioBuffer();
+            int available = view.remaining();
+            RequestDecoder.Event event = decoder.next(view, session.isAuthenticated());
+            if (!bytes.skipBytes(available - view.remaining()).isReadable()) {
+                input.remove().release();
+            }
+            if (event == RequestDecoder.Wait.FOR_MEMORY && goesOnWaiting()) {
+                return;
+            }
+            handle(event);
+        }
+    }
+
+    /** Drops the input that is not decoded, and all that follows. */
+    void end() {
+        ended = true;
+        input.forEach(ByteBuf::release);
+        input.clear();
+        services.requests().stopWaiting(wake);
+        release(partialBytes + transactionBytes);
+        partialBytes = 0;
+        transactionBytes = 0;
+    }
+
+    void release(long bytes) {
+        heldBytes -= bytes;
+        services.requests().release(bytes);
+    }
+
+    private void handle(RequestDecoder.Event event) {
+        if (event instanceof RequestDecoder.Request request) {
+            enqueue(session.handle(request));
+        } else if (event instanceof RequestDecoder.Oversized oversized) {
+            enqueue(session.refuse(Refusal.limit("the size of a command", oversized.cause())));
+        } else if (event instanceof RequestDecoder.Malformed malformed) {
+            enqueue(session.refuse(new Refusal(Refusal.Kind.MALFORMED, malformed.cause(), malformed.cause())));
+        } else if (event == RequestDecoder.Wait.FOR_MEMORY) {
+            decoder.skipRequest();
+            enqueue(session.refuse(new Refusal(
+                    Refusal.Kind.BUSY,
+                    "memory for commands",
+                    "other commands hold " + services.requests().usedBytes() + " of the gateway's "
+                            + services.requests().limitBytes() + " bytes for commands; nothing was written")));
+        }
+        if (event instanceof RequestDecoder.Malformed || session.hasQuit()) {
+            end();
+        }
+    }
+
+    private void enqueue(Job job) {
+        long bytes = partialBytes + transactionBytes;
+        partialBytes = 0;
+        transactionBytes = session.holdsRequests() ? bytes : 0;
+        waits = false;
+        pipeline.add(job, session.protocol(), bytes - transactionBytes);
+    }
+
+    private boolean reserve(long bytes) {
+        Budget budget = services.requests();
+        boolean allowed = pipeline.size() == 0
+                ? budget.hasRoom(bytes) || heldBytes + bytes <= SMALL_BYTES
+                : budget.hasRoom(bytes) && heldBytes < budget.limitBytes() / SHARES;
+        if (allowed) {
+            budget.take(bytes);
+            heldBytes += bytes;
+            partialBytes += bytes;
+        }
+        return allowed;
+    }
+
+    private boolean goesOnWaiting() {
+        if (pipeline.size() > 0) {
+            return true;
+        }
+        Loop loop = services.loop();
+        if (!waits) {
+            long patienceNanos = services.settings().deadline().toNanos();
+            waits = true;
+            waitsUntilNanos = loop.nanos() + patienceNanos;
+            loop.after(patienceNanos, wake);
+        }
+        services.requests().awaitRoom(wake);
+        return loop.nanos() - waitsUntilNanos < 0;
+    }
+}

@@ -1,0 +1,202 @@
+package dev.quorate.redis.server;
+
+import dev.quorate.redis.commands.Command;
+import dev.quorate.redis.commands.CommandError;
+import dev.quorate.redis.commands.Glob;
+import dev.quorate.redis.commands.Plan;
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.commands.ScanQuery;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Protocol;
+import dev.quorate.redis.protocol.Reply;
+import dev.quorate.redis.protocol.RequestDecoder;
+import dev.quorate.redis.steps.Job;
+import dev.quorate.redis.steps.PlanJob;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the requests of one connection into jobs, as they arrive. What a command changes about the connection, such as its database, therefore holds for the
+ * next one, even while earlier jobs are still running. Confined to the loop.
+ */
+final class Session {
+    private static final Reply QUEUED = new Reply.Status("QUEUED");
+    private static final List<Command> WITHOUT_PASSWORD = List.of(Command.AUTH, Command.HELLO, Command.QUIT);
+
+    private final Services services;
+    private final Handshake handshake;
+    private int database;
+    private @Nullable Transaction transaction;
+    private boolean hasQuit;
+
+    Session(Services services, long id) {
+        this.services = services;
+        this.handshake = new Handshake(id, services.settings().passwords());
+    }
+
+    Protocol protocol() {
+        return handshake.protocol();
+    }
+
+    boolean isAuthenticated() {
+        return handshake.isAuthenticated();
+    }
+
+    boolean hasQuit() {
+        return hasQuit;
+    }
+
+    /** Whether an open transaction still needs the memory of requests that are answered already. */
+    boolean holdsRequests() {
+        return transaction != null && !transaction.isAborted();
+    }
+
+    Job handle(RequestDecoder.Request request) {
+        services.counts().commands++;
+        try {
+            Command command = Command.of(request.arguments());
+            if (!WITHOUT_PASSWORD.contains(command)) {
+                handshake.requirePassword("Authentication required.");
+            }
+            return transaction == null || command == Command.QUIT
+                    ? run(command, request.arguments())
+                    : continueTransaction(transaction, command, request);
+        } catch (CommandError error) {
+            return fail(error.reply());
+        } catch (Refusal refusal) {
+            return refuse(refusal);
+        }
+    }
+
+    Job refuse(Refusal refusal) {
+        return fail(services.refusals().record(refusal));
+    }
+
+    private Job fail(Reply error) {
+        if (transaction != null) {
+            transaction.abort();
+        }
+        return Job.of(error);
+    }
+
+    private Job run(Command command, List<Bytes> request) {
+        if (hasPlan(command)) {
+            return jobOf(command, plan(command, request));
+        }
+        List<Bytes> arguments = request.subList(1, request.size());
+        return switch (command) {
+            case SCAN -> services.scans().scan(database, ScanQuery.of(request));
+            case KEYS, FLUSHDB, FLUSHALL -> onAllKeys(command, arguments);
+            case MULTI -> {
+                transaction = new Transaction();
+                yield Job.of(Reply.OK);
+            }
+            case EXEC, DISCARD -> throw new CommandError("ERR " + command.title() + " without MULTI");
+            case HELLO -> Job.of(handshake.hello(request));
+            case AUTH -> Job.of(handshake.auth(request));
+            case SELECT -> Job.of(select(arguments.get(0)));
+            case QUIT -> {
+                hasQuit = true;
+                yield Job.of(Reply.OK);
+            }
+            case INFO -> Job.of(Handshake.info(arguments));
+            case CLIENT_SETNAME -> Job.of(Handshake.setName(arguments.get(1)));
+            case CLIENT_SETINFO -> Job.of(Handshake.setInfo(arguments.get(1), arguments.get(2)));
+            case FUNCTION_FLUSH -> {
+                if (!isFlushMode(arguments.subList(1, arguments.size()))) {
+                    throw new CommandError("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
+                }
+                yield Job.of(Reply.OK);
+            }
+            default -> throw new IllegalStateException(command + " has no handler");
+        };
+    }
+
+    private Job continueTransaction(Transaction open, Command command, RequestDecoder.Request request) {
+        if (command == Command.MULTI) {
+            // Unlike other errors, this one leaves the transaction intact.
+            return Job.of(new Reply.Failure("ERR MULTI calls can not be nested"));
+        }
+        if (command == Command.EXEC || command == Command.DISCARD) {
+            transaction = null;
+            return command == Command.EXEC ? execute(open) : Job.of(Reply.OK);
+        }
+        if (!hasPlan(command)) {
+            throw new Refusal(
+                    Refusal.Kind.UNSUPPORTED,
+                    command.title() + " in a transaction",
+                    "the Quorate gateway does not serve " + command.title() + " in a transaction; nothing was written");
+        }
+        open.add(command, request);
+        return Job.of(QUEUED);
+    }
+
+    private Job execute(Transaction ended) {
+        if (ended.isAborted()) {
+            throw new CommandError("EXECABORT Transaction discarded because of previous errors.");
+        }
+        List<Plan> plans = ended.queued().stream()
+                .map(queued -> plan(queued.command(), queued.request()))
+                .toList();
+        return jobOf(Command.MULTI, Plan.transaction(plans));
+    }
+
+    private static boolean hasPlan(Command command) {
+        return command.isPure() || command.group() == Command.Group.SCRIPTS;
+    }
+
+    private Plan plan(Command command, List<Bytes> request) {
+        try {
+            return command.isPure() ? command.plan(request) : services.scripts().plan(command, request);
+        } catch (CommandError error) {
+            return Plan.of(error.reply());
+        }
+    }
+
+    private Job jobOf(Command command, Plan plan) {
+        Job job = new PlanJob(services.steps(), database, plan);
+        if (job.tasks() > 1) {
+            requireIndependentKeys(command, "has " + job.tasks() + " keys");
+        }
+        return job;
+    }
+
+    private Job onAllKeys(Command command, List<Bytes> arguments) {
+        requireIndependentKeys(command, "uses all keys");
+        if (command == Command.KEYS) {
+            return services.scans().keys(database, new Glob(arguments.get(0)));
+        }
+        if (!isFlushMode(arguments)) {
+            throw CommandError.syntax();
+        }
+        return command == Command.FLUSHDB
+                ? services.scans().flush(database, database)
+                : services.scans().flush(0, services.databases() - 1);
+    }
+
+    private void requireIndependentKeys(Command command, String fact) {
+        if (!services.settings().independentKeys()) {
+            throw new Refusal(
+                    Refusal.Kind.SEVERAL_KEYS,
+                    command.title() + " without --independent-keys",
+                    command.title() + " " + fact
+                            + ", and Quorate is atomic only for one; nothing was written. If the application needs"
+                            + " neither atomicity nor order between keys, start kvctl redis with --independent-keys");
+        }
+    }
+
+    private static boolean isFlushMode(List<Bytes> options) {
+        return options.isEmpty()
+                || (options.size() == 1
+                        && List.of("sync", "async").contains(options.get(0).asWord()));
+    }
+
+    private Reply select(Bytes number) {
+        long wanted = CommandError.number(number);
+        if (wanted < 0 || wanted >= services.databases()) {
+            throw new CommandError("ERR DB index is out of range");
+        }
+        database = (int) wanted;
+        return Reply.OK;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.quorate.redis.server;
+
+import dev.quorate.redis.commands.Command;
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.RequestDecoder;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The commands between MULTI and EXEC. Together they have the limits of one command. */
+final class Transaction {
+    record Queued(Command command, List<Bytes> request) {}
+
+    private final List<Queued> queued = new ArrayList<>();
+    private int wireBytes;
+    private int arguments;
+    private boolean aborted;
+
+    void add(Command command, RequestDecoder.Request request) {
+        if (aborted) {
+            return;
+        }
+        wireBytes += request.wireBytes();
+        arguments += request.arguments().size();
+        if (wireBytes > RequestDecoder.MOST_BYTES || arguments > RequestDecoder.MOST_ARGUMENTS) {
+            throw Refusal.limit(
+                    "the size of a transaction",
+                    "the transaction has " + wireBytes + " bytes and " + arguments + " arguments, and its limits are "
+                            + RequestDecoder.MOST_BYTES + " and " + RequestDecoder.MOST_ARGUMENTS);
+        }
+        queued.add(new Queued(command, request.arguments()));
+    }
+
+    /** After a command that could not be queued, EXEC runs nothing. */
+    void abort() {
+        aborted = true;
+        queued.clear();
+    }
+
+    boolean isAborted() {
+        return aborted;
+    }
+
+    List<Queued> queued() {
+        return queued;
+    }
+}

@@ -1,0 +1,27 @@
+package dev.quorate.redis.steps;
+
+import dev.quorate.redis.commands.Refusal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The thread to which the gateway's state is confined, with its timers and clocks. */
+public interface Loop extends Executor {
+    void after(long delayNanos, Runnable task);
+
+    long nanos();
+
+    /** This machine's time, for commands without a key. It decides nothing about keys. */
+    long wallMillis();
+
+    /** Continues on this thread. A failure that is no {@link Refusal} is a defect, and becomes one. */
+    default <T> void when(CompletableFuture<T> future, Consumer<T> succeeded, Consumer<Refusal> failed) {
+        var unused = future.whenComplete((result, failure) -> execute(() -> {
+            if (failure == null) {
+                succeeded.accept(result);
+            } else {
+                failed.accept(Refusals.of(failure));
+            }
+        }));
+    }
+}

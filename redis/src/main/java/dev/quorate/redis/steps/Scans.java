@@ -1,0 +1,202 @@
+package dev.quorate.redis.steps;
+
+import dev.quorate.redis.commands.Command;
+import dev.quorate.redis.commands.Glob;
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.commands.ScanQuery;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code SCAN}, and the commands that scan a whole database. The gateway keeps nothing between two pages: a cursor is the beginning of a hash, so any gateway
+ * can continue it. Confined to the loop, except that pages are read on threads that may block.
+ */
+public final class Scans {
+    private static final int MOST_KEYS = 100_000;
+    private static final int UNUSED_BITS = Long.SIZE - ScanQuery.CURSOR_BITS;
+    private static final int DELETES_AT_ONCE = 64;
+
+    /** @param nextCursor 0 after the last page */
+    private record Page(List<Bytes> keys, long nextCursor) {}
+
+    private final Store store;
+    private final Steps steps;
+    private final Loop loop;
+    private final Executor readers;
+
+    /** @param readers get at most one task for each connection */
+    public Scans(Store store, Steps steps, Loop loop, Executor readers) {
+        this.store = store;
+        this.steps = steps;
+        this.loop = loop;
+        this.readers = readers;
+    }
+
+    public Job scan(int database, ScanQuery query) {
+        return new Alone(caller -> read(database, query, caller, page -> {
+            Reply keys = new Reply.Array(page.keys().stream().map(Reply::of).toList());
+            caller.ended(Outcome.of(new Reply.Array(List.of(Reply.of(Bytes.decimal(page.nextCursor())), keys))));
+        }));
+    }
+
+    public Job keys(int database, Glob pattern) {
+        ScanQuery query = new ScanQuery(0, ScanQuery.LARGEST_COUNT, pattern, null);
+        return new Alone(caller -> collect(database, query, new ArrayList<>(), 0, caller));
+    }
+
+    public Job flush(int firstDatabase, int lastDatabase) {
+        return new Alone(caller -> new Flush(firstDatabase, lastDatabase, caller).readPage(0));
+    }
+
+    private void collect(int database, ScanQuery query, List<Reply> found, long weightBytes, Caller caller) {
+        read(database, query, caller, page -> {
+            List<Reply> more = page.keys().stream().map(Reply::of).toList();
+            found.addAll(more);
+            long weight =
+                    weightBytes + more.stream().mapToLong(Reply::weightBytes).sum();
+            if (found.size() > MOST_KEYS || weight > Unit.LARGEST_REPLY_BYTES) {
+                caller.ended(Outcome.of(new Refusal(
+                        Refusal.Kind.LIMIT,
+                        "the answer to KEYS",
+                        "KEYS has found at least " + found.size() + " keys of " + weight + " bytes, and its limits are "
+                                + MOST_KEYS + " keys and " + Unit.LARGEST_REPLY_BYTES + " bytes; use SCAN")));
+            } else if (page.nextCursor() == 0) {
+                caller.ended(Outcome.of(new Reply.Array(found)));
+            } else {
+                collect(database, query.from(page.nextCursor()), found, weight, caller);
+            }
+        });
+    }
+
+    private void read(int database, ScanQuery query, Caller caller, Consumer<Page> then) {
+        CompletableFuture<Page> page = caller.isGone()
+                ? CompletableFuture.failedFuture(Steps.CALLER_GONE)
+                : CompletableFuture.supplyAsync(() -> page(database, query), readers);
+        loop.when(page, then, refusal -> caller.ended(Outcome.of(refusal)));
+    }
+
+    /** A cursor cannot tell keys apart whose hashes begin alike, so a page never ends between two of them. */
+    private Page page(int database, ScanQuery query) {
+        int pageSize = Math.min(query.count() + 1, ScanQuery.LARGEST_COUNT);
+        Iterator<Store.Listed> listed =
+                store.scan(database, query.cursor() << UNUSED_BITS, pageSize, query.type() != null);
+        List<Bytes> keys = new ArrayList<>();
+        long lastCursor = -1;
+        // The last key of the nodes' page only gives the cursor.
+        for (int examined = 1; listed.hasNext(); examined++) {
+            Store.Listed next = listed.next();
+            long cursor = next.hash() >>> UNUSED_BITS;
+            if (examined >= pageSize && cursor != lastCursor) {
+                return new Page(keys, cursor);
+            }
+            lastCursor = cursor;
+            if (query.selects(next.key(), next.stored())) {
+                keys.add(next.key());
+            }
+        }
+        return new Page(keys, 0);
+    }
+
+    private record Alone(Consumer<Caller> work) implements Job {
+        @Override
+        public int tasks() {
+            return 1;
+        }
+
+        @Override
+        public @Nullable DatabaseKey key(int task) {
+            return null;
+        }
+
+        @Override
+        public void start(int task, Caller caller) {
+            work.accept(caller);
+        }
+
+        @Override
+        public Reply answer(List<Outcome> outcomes) {
+            Refusal refusal = outcomes.get(0).refusal();
+            if (refusal != null) {
+                throw refusal;
+            }
+            return outcomes.get(0).replies().get(0);
+        }
+    }
+
+    /** Deletes the keys of one page after the other, each by a unit of its own. It is the caller of these units and of the pages. */
+    private final class Flush implements Caller {
+        private final int lastDatabase;
+        private final Caller caller;
+        private final Deque<Bytes> keys = new ArrayDeque<>();
+        private int database;
+        private long nextCursor;
+        private int awaited;
+        private boolean changed;
+        private @Nullable Refusal refusal;
+
+        Flush(int database, int lastDatabase, Caller caller) {
+            this.database = database;
+            this.lastDatabase = lastDatabase;
+            this.caller = caller;
+        }
+
+        void readPage(long cursor) {
+            awaited++;
+            read(database, new ScanQuery(cursor, ScanQuery.LARGEST_COUNT, null, null), this, page -> {
+                awaited--;
+                keys.addAll(page.keys());
+                nextCursor = page.nextCursor();
+                proceed();
+            });
+        }
+
+        @Override
+        public boolean isGone() {
+            return caller.isGone();
+        }
+
+        @Override
+        public void ended(Outcome outcome) {
+            awaited--;
+            changed |= outcome.changed();
+            Refusal refused = outcome.refusal();
+            if (refused != null && (refusal == null || refused.kind() == Refusal.Kind.OUTCOME_UNKNOWN)) {
+                refusal = refused;
+            }
+            proceed();
+        }
+
+        private void proceed() {
+            while (refusal == null && awaited < DELETES_AT_ONCE && !keys.isEmpty()) {
+                Bytes key = keys.remove();
+                awaited++;
+                steps.submit(
+                        new DatabaseKey(database, key),
+                        Command.DEL.plan(List.of(Bytes.EMPTY, key)).parts(),
+                        this);
+            }
+            if (awaited > 0) {
+                return;
+            }
+            if (refusal != null) {
+                caller.ended(Outcome.of(changed ? Outcome.partly(refusal) : refusal));
+            } else if (nextCursor != 0) {
+                readPage(nextCursor);
+            } else if (database < lastDatabase) {
+                database++;
+                readPage(0);
+            } else {
+                caller.ended(Outcome.of(Reply.OK));
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quorate.redis.steps;
+
+import dev.quorate.redis.commands.KeyState;
+import dev.quorate.redis.protocol.Bytes;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What steps and scans need of the cluster. Futures may complete on any thread. Calls fail with the SDK's exceptions. */
+public interface Store {
+    /** What a linearizable read has found. */
+    interface Snapshot {
+        int storedBytes();
+
+        KeyState state(int recordLimitBytes);
+
+        /**
+         * Writes on the condition that the key is still as it was read.
+         *
+         * @param stored null to delete the key, which then was present
+         * @param expiryMillis as {@link KeyState#expiryMillis}
+         */
+        CompletableFuture<Written> replace(@Nullable Bytes stored, long expiryMillis, Duration timeout);
+    }
+
+    /** The answers to a write that say for certain what became of it, and that a step can act on. */
+    sealed interface Written {}
+
+    enum Decided implements Written {
+        STORED,
+        /** Another write came first, and this one will never be applied. */
+        CONFLICT
+    }
+
+    /** Nothing was written, because key and value together exceed this limit. */
+    record TooLarge(int recordLimitBytes) implements Written {}
+
+    /**
+     * @param hash the first 64 bits of the key's hash
+     * @param stored null in a scan without values
+     */
+    record Listed(long hash, Bytes key, @Nullable Bytes stored) {}
+
+    int databases();
+
+    CompletableFuture<Snapshot> read(DatabaseKey key, Duration timeout);
+
+    /** The keys in the unsigned order of their hashes. The iterator blocks while it reads a page. */
+    Iterator<Listed> scan(int database, long firstHash, int pageSize, boolean withValues);
+}

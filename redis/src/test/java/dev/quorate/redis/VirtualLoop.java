@@ -1,0 +1,49 @@
+package dev.quorate.redis;
+
+import dev.quorate.redis.steps.Loop;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/** A loop on virtual time, which runs in the test's thread. */
+public final class VirtualLoop implements Loop {
+    private static final long START_MILLIS = 1_800_000_000_000L;
+
+    private record Task(long dueNanos, long number, Runnable action) {}
+
+    private final Queue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
+    private long nowNanos;
+    private long count;
+
+    @Override
+    public void execute(Runnable task) {
+        after(0, task);
+    }
+
+    @Override
+    public void after(long delayNanos, Runnable task) {
+        tasks.add(new Task(nowNanos + delayNanos, count++, task));
+    }
+
+    @Override
+    public long nanos() {
+        return nowNanos;
+    }
+
+    @Override
+    public long wallMillis() {
+        return START_MILLIS + nowNanos / 1_000_000;
+    }
+
+    public void runFor(Duration duration) {
+        long endNanos = nowNanos + duration.toNanos();
+        while (!tasks.isEmpty() && tasks.peek().dueNanos() <= endNanos) {
+            Task task = tasks.remove();
+            nowNanos = task.dueNanos();
+            task.action().run();
+        }
+        nowNanos = endNanos;
+    }
+}

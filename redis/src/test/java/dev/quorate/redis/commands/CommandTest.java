@@ -1,0 +1,115 @@
+package dev.quorate.redis.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.redis.Wire;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the comparison with Valkey cannot show: exact times, what counts as a change, and the gateway's own limits. */
+class CommandTest {
+    private static final long NOW = 1_000_000;
+
+    private KeyState key = new KeyState(1, null, KeyState.NEVER, NOW, 40);
+
+    private String run(String line) {
+        List<Bytes> request = Wire.request(line);
+        KeyState draft = key.draft();
+        Plan plan = Command.of(request).plan(request);
+        Reply reply = plan.answer()
+                .apply(plan.parts().stream()
+                        .map(part -> part.operation().replyTo(draft))
+                        .toList());
+        key = draft;
+        return Wire.shown(reply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SET k v PX 1499, 1499, 1", "SET k v PX 1500, 1500, 2", "SETEX k 3 v, 3000, 3", "PSETEX k 1 v, 1, 0",
+                "SET k v EXAT 1002, 2000, 2",
+        "SET k v PXAT 1000000, -2, -2", "GETEX k PXAT 1000007, 7, 0", "PEXPIRE k 0, -2, -2", "EXPIREAT k 1001, 1000, 1",
+                "INCR k, 5000, 5",
+        "SET k v KEEPTTL, 5000, 5", "SET k v, -1, -1", "GETSET k v, -1, -1", "PEXPIRE k 4999 GT, 5000, 5",
+                "PEXPIRE k 4999 LT, 4999, 5"
+    })
+    void expiriesCountFromTheTimeOfTheState(String command, long millis, long seconds) {
+        run("SET k 1 EX 5");
+        run(command);
+
+        assertThat(run("PTTL k")).isEqualTo(":" + millis);
+        assertThat(run("TTL k")).isEqualTo(":" + seconds);
+    }
+
+    @Test
+    void timeIsThatOfTheState() {
+        key = KeyState.withoutKey(1_234_567);
+        assertThat(run("TIME")).isEqualTo("[$1234, $567000]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET k, false",
+        "SET k 1 NX, false",
+        "PERSIST k, false",
+        "HSET k a b, false",
+        "EXPIRE k 9 XX, false",
+        "GETEX k, false",
+        "SET k 1, true",
+        "INCRBY k 0, true",
+        "DEL k, true",
+        "EXPIRE k 9, true"
+    })
+    void onlyWritesChangeTheState(String command, boolean changes) {
+        run("SET k 1");
+        run(command);
+        assertThat(key.changed()).isEqualTo(changes);
+    }
+
+    @Test
+    void aRefusedDraftLeavesTheHashAsItWas() {
+        run("HSET k a 1");
+        assertThatThrownBy(() -> run("HSET k b 2 c 345"))
+                .hasMessageContaining("42 bytes, more than the limit of 40 (setting replication.maxRecord");
+
+        assertThat(run("HGETALL k")).isEqualTo("[$a, $1]");
+        run("HSET k b 2 c 3");
+        run("HDEL k a");
+        assertThat(run("HSET k b 12345678901")).isEqualTo(":0");
+        assertThat(key.stored().length()).isEqualTo(39);
+    }
+
+    @Test
+    void anExpiryIsAtMostTenYearsAhead() {
+        assertThat(run("SET k v EX 315360000")).isEqualTo("+OK");
+        for (String command :
+                List.of("PEXPIRE k 315360000001", "PEXPIREAT k " + Long.MAX_VALUE, "GETEX k EX 315360001")) {
+            assertThatThrownBy(() -> run(command)).isInstanceOf(Refusal.class).hasMessageContaining("3650 days");
+        }
+    }
+
+    @Test
+    void keysThatNoBucketHoldsAreRefusedBeforeAnyIsWritten() {
+        assertThatThrownBy(() -> run("MSET a 1  2")).hasMessageContaining("1 to 2048 bytes, not 0");
+        assertThatThrownBy(() -> run("GET " + "k".repeat(2049))).hasMessageContaining("not 2049");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lpush k v, unknown command 'lpush', LPUSH",
+        "client list, unknown subcommand 'list', CLIENT LIST",
+        "script|load a b, unknown command 'script|load', SCRIPT LOAD",
+        "s3cret, unknown command 's3cret', no name of a command"
+    })
+    void otherCommandsAreRefusedByName(String command, String text, String logged) {
+        assertThatThrownBy(() -> run(command)).isInstanceOfSatisfying(Refusal.class, refusal -> {
+            assertThat(Wire.shown(refusal.reply())).startsWith("-ERR " + text);
+            assertThat(refusal.subject()).isEqualTo(logged);
+        });
+    }
+}

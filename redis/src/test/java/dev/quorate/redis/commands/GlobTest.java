@@ -1,0 +1,48 @@
+package dev.quorate.redis.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.redis.protocol.Bytes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GlobTest {
+    @ParameterizedTest
+    @CsvSource({
+        "*, a, true",
+        "a*, a, true",
+        "a?, a, false",
+        "*ab, aab, true",
+        "a*b*c, abxbc, true",
+        "a*b, abc, false",
+        "[a-c]x, bx, true",
+        "[c-a], b, true",
+        "[^a], a, false",
+        "[^a], b, true",
+        "\\*, *, true",
+        "\\*, a, false",
+        "[\\]], ], true",
+        "[ab, b, true",
+        "[], a, false",
+        "a\\, a\\, true",
+        "'', a, false"
+    })
+    void matchesAsRedisDoes(String pattern, String key, boolean matches) {
+        assertThat(new Glob(Bytes.utf8(pattern)).matches(Bytes.utf8(key))).isEqualTo(matches);
+    }
+
+    /** A matcher that tried each star again would never end. */
+    @Test
+    void manyStarsDoNotBacktrack() {
+        assertThat(new Glob(Bytes.utf8("a*".repeat(1000) + "b")).matches(Bytes.utf8("a".repeat(2048))))
+                .isFalse();
+    }
+
+    @Test
+    void aPatternHasALimit() {
+        assertThatThrownBy(() -> new Glob(Bytes.utf8("?".repeat(8193))))
+                .hasMessageContaining("8193 bytes, more than the limit of 8192");
+    }
+}
