@@ -28,6 +28,7 @@ import dev.quorate.cli.key.SetGroup;
 import dev.quorate.cli.key.WatchCommand;
 import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.node.NodeGroup;
+import dev.quorate.cli.redis.RedisCommand;
 import dev.quorate.cli.repair.RepairGroup;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -119,6 +120,7 @@ public final class Kvctl {
             "cert",
             "user",
             "autoscale",
+            "redis",
             "bench",
             "sim",
             "completion",
@@ -211,6 +213,7 @@ public final class Kvctl {
             case "user" -> UserGroup.class;
             case "backup" -> BackupGroup.class;
             case "autoscale" -> AutoscaleGroup.class;
+            case "redis" -> RedisCommand.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");
             case "sim" -> tool("dev.quorate.simulation.SimCommand");
             case "completion" -> CompletionCommand.class;

@@ -26,7 +26,7 @@ class ArchitectureTest {
             Set.of("terminal", "faults"),
             Set.of("local"),
             Set.of("connect", "program"),
-            Set.of("rows", "machines", "cluster", "cert", "hints"),
+            Set.of("rows", "machines", "cluster", "cert", "hints", "redis"),
             Set.of("bulk", "link", "node", "top", "autoscale"),
             Set.of("key", "repair", "user"),
             Set.of("bucket"),

@@ -196,6 +196,11 @@ public final class Credentials {
         channel.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
+    /** The file of the authority, also if it is a default; null for plaintext. */
+    public @Nullable Path authority() {
+        return ca;
+    }
+
     boolean isGuessed() {
         return ca != null && guessed;
     }

@@ -154,6 +154,11 @@ public final class GlobalOptions {
         return Optional.ofNullable(tokenFile == null ? variable("KVCTL_TOKEN") : tokenOfFile);
     }
 
+    /** For a command that runs long enough to read it again. */
+    public Optional<Path> tokenFile() {
+        return Optional.ofNullable(tokenFile).map(terminal.workingDirectory()::resolve);
+    }
+
     private Optional<Path> file(@Nullable Path flag, String variable) {
         String named = variable(variable);
         Path file = flag == null && named != null ? RawText.path(named) : flag;
