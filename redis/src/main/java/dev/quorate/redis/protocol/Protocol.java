@@ -10,7 +10,6 @@ public enum Protocol {
     RESP3;
 
     private static final byte[] LINE_END = {'\r', '\n'};
-    private static final byte[] TEXT_FORMAT = {'t', 'x', 't', ':'};
 
     /** @param out takes the pieces of the encoding, and must not change them */
     public void encode(Reply reply, Consumer<byte[]> out) {
@@ -30,7 +29,12 @@ public enum Protocol {
             line(this == RESP2 ? '*' : '%', this == RESP2 ? count : count / 2, out);
             pairs.elements().forEach(element -> encode(element, out));
         } else if (reply instanceof Reply.Verbatim text) {
-            verbatim(text.bytes(), out);
+            verbatim(text.format() + ':', text.bytes(), out);
+        } else if (reply instanceof Reply.Members members) {
+            line(this == RESP2 ? '*' : '~', members.elements().size(), out);
+            members.elements().forEach(element -> encode(element, out));
+        } else if (reply instanceof Reply.Numeral numeral) {
+            numeral(numeral, out);
         } else if (this == RESP2) {
             line('$', -1, out);
         } else {
@@ -38,13 +42,21 @@ public enum Protocol {
         }
     }
 
-    private void verbatim(Bytes text, Consumer<byte[]> out) {
+    private void numeral(Reply.Numeral numeral, Consumer<byte[]> out) {
+        if (this == RESP2) {
+            bulk(Bytes.latin1(numeral.text()), out);
+        } else {
+            line(numeral.type(), numeral.text(), out);
+        }
+    }
+
+    private void verbatim(String format, Bytes text, Consumer<byte[]> out) {
         if (this == RESP2) {
             bulk(text, out);
             return;
         }
-        line('=', TEXT_FORMAT.length + text.length(), out);
-        out.accept(TEXT_FORMAT);
+        line('=', format.length() + text.length(), out);
+        out.accept(format.getBytes(ISO_8859_1));
         out.accept(text.array());
         out.accept(LINE_END);
     }

@@ -80,11 +80,35 @@ public sealed interface Reply {
         }
     }
 
-    /** Text for people, which RESP3 marks as such. RESP2 sends a bulk string. */
-    record Verbatim(Bytes bytes) implements Reply {
+    /** Text for people, which RESP3 marks with a format of three characters. RESP2 sends a bulk string. */
+    record Verbatim(String format, Bytes bytes) implements Reply {
+        public Verbatim(Bytes bytes) {
+            this("txt", bytes);
+        }
+
         @Override
         public long weightBytes() {
             return (long) ELEMENT_BYTES + bytes.length();
+        }
+    }
+
+    /** A script's double, of the type {@code ,} in RESP3, or its big number, of the type {@code (}. RESP2 sends a bulk string. */
+    record Numeral(char type, String text) implements Reply {
+        public Numeral {
+            text = oneLine(text);
+        }
+
+        @Override
+        public long weightBytes() {
+            return (long) ELEMENT_BYTES + text.length();
+        }
+    }
+
+    /** A script's set. RESP2 sends it as an array. */
+    record Members(List<Reply> elements) implements Reply {
+        @Override
+        public long weightBytes() {
+            return weightOf(elements);
         }
     }
 
