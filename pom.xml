@@ -57,6 +57,7 @@
     <zstd-jni.version>1.5.7-28</zstd-jni.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <jedis.version>8.0.2</jedis.version>
+    <luajava.version>4.0.2</luajava.version>
     <picocli.version>4.7.7</picocli.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -171,6 +172,11 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>${commons-csv.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId><artifactId>lua51</artifactId><version>${luajava.version}</version>
+        <exclusions><exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51-platform</artifactId><version>${luajava.version}</version><classifier>natives-desktop</classifier></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version></dependency>

@@ -221,7 +221,7 @@ find_jars() {
         [ -f "$entry" ] || break
         [ ! "$entry" -nt "$newest" ] || newest=$entry
         case ${entry##*/} in
-        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2* | quorate-redis-*)
+        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2* | quorate-redis-* | luajava-* | lua51-* | gdx-jnigen-*)
             if [ "${2##*/}" != kvnode.classpath ]; then
                 import_jars=$import_jars:$entry
                 continue

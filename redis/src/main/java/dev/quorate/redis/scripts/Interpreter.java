@@ -1,5 +1,6 @@
 package dev.quorate.redis.scripts;
 
+import dev.quorate.redis.commands.CommandError;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
@@ -18,13 +19,13 @@ public interface Interpreter extends AutoCloseable {
         Reply call(List<Bytes> request);
     }
 
-    /** Opens the interpreter of the calling thread. */
+    /** Opens the interpreter of the calling thread, which needs the large stack of the {@link Workers}. */
     static Interpreter open() {
-        throw new Refusal(Refusal.Kind.UNSUPPORTED, "EVAL", "this build has no Lua interpreter; nothing was written");
+        return new LuaInterpreter(Watchdog::ofCallingThread);
     }
 
     /**
-     * It is called before each run, so it should remember what it has compiled.
+     * It is called before each run. The script keeps its bytecode.
      *
      * @throws CommandError with the text of Redis, if the source does not compile
      */

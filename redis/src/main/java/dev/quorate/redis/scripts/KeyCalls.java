@@ -7,6 +7,7 @@ import dev.quorate.redis.commands.Plan;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
+import dev.quorate.redis.protocol.RequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ final class KeyCalls implements Interpreter.Calls {
         }
         Plan plan = command.plan(request);
         List<Reply> replies = new ArrayList<>();
+        long weightBytes = 0;
         for (Plan.Part part : plan.parts()) {
             if (part.key() != null && !part.key().equals(key)) {
                 throw new Refusal(
@@ -61,7 +63,16 @@ final class KeyCalls implements Interpreter.Calls {
                         "an undeclared key in a script",
                         "a script may use only the one key that it declares in KEYS; nothing was written");
             }
-            replies.add(part.operation().replyTo(state));
+            Reply reply = part.operation().replyTo(state);
+            replies.add(reply);
+            // MGET can name the one key thousands of times.
+            weightBytes += reply.weightBytes();
+            if (replies.size() > 1 && weightBytes > RequestDecoder.MOST_BYTES) {
+                throw Refusal.limit(
+                        "the size of a reply in a script",
+                        "the reply to " + command.title() + " in the script takes at least " + weightBytes
+                                + " bytes, more than the limit of " + RequestDecoder.MOST_BYTES);
+            }
         }
         return plan.answer().apply(replies);
     }

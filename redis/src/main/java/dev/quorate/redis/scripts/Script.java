@@ -5,14 +5,24 @@ import dev.quorate.redis.protocol.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The source of a script, within the limit of its size.
- *
- * @param digest its SHA-1 in lower-case hexadecimal, by which clients name it
- */
-public record Script(String digest, Bytes source) {
+/** The source of a script, within the limit of its size, and its bytecode, which all workers share. */
+public final class Script {
     private static final int LARGEST_BYTES = 64 << 10;
+
+    /** Bytecode can be twenty times as large as its source. Larger scripts are compiled for each run. */
+    private static final int LARGEST_KEPT_BYTECODE_BYTES = 32 << 10;
+
+    private final String digest;
+    private final Bytes source;
+    private volatile @Nullable Bytes bytecode;
+
+    private Script(String digest, Bytes source) {
+        this.digest = digest;
+        this.source = source;
+    }
 
     public static Script of(Bytes source) {
         if (source.length() > LARGEST_BYTES) {
@@ -21,6 +31,29 @@ public record Script(String digest, Bytes source) {
                     "the script has " + source.length() + " bytes, more than the limit of " + LARGEST_BYTES);
         }
         return new Script(sha1Hex(source), source);
+    }
+
+    /** Its SHA-1 in lower-case hexadecimal, by which clients name it. */
+    public String digest() {
+        return digest;
+    }
+
+    public Bytes source() {
+        return source;
+    }
+
+    /** The most memory that it can hold. */
+    int weightBytes() {
+        return source.length() + LARGEST_KEPT_BYTECODE_BYTES;
+    }
+
+    Bytes bytecode(UnaryOperator<Bytes> compiler) {
+        Bytes compiled = bytecode;
+        if (compiled == null) {
+            compiled = compiler.apply(source);
+            bytecode = compiled.length() <= LARGEST_KEPT_BYTECODE_BYTES ? compiled : null;
+        }
+        return compiled;
     }
 
     static String sha1Hex(Bytes bytes) {

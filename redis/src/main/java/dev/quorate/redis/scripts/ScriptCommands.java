@@ -19,9 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptCommands {
     private static final int MOST_SCRIPTS = 1000;
 
+    /** A thousand of the largest scripts would not fit into a small heap. */
+    private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     /** The one that was used longest ago comes first. Guarded by this object, because workers remove scripts. */
     private final Map<String, Script> known = new LinkedHashMap<>(16, 0.75f, true);
 
+    private long knownBytes;
     private long evictions;
 
     /**
@@ -107,14 +111,22 @@ public final class ScriptCommands {
             throw new CommandError("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
         known.clear();
+        knownBytes = 0;
         return Plan.of(Reply.OK);
     }
 
     private synchronized Script remember(Bytes source) {
         Script script = Script.of(source);
+        Script earlier = known.get(script.digest());
+        // The earlier one has its bytecode. Two sources can have one SHA-1, and EVAL must run the one that was sent.
+        if (earlier != null && earlier.source().equals(source)) {
+            return earlier;
+        }
+        forget(script);
         known.put(script.digest(), script);
-        if (known.size() > MOST_SCRIPTS) {
-            known.remove(known.keySet().iterator().next());
+        knownBytes += script.weightBytes();
+        while (known.size() > MOST_SCRIPTS || knownBytes > MOST_BYTES) {
+            forget(known.values().iterator().next());
             evictions++;
         }
         return script;
@@ -125,6 +137,7 @@ public final class ScriptCommands {
     }
 
     private synchronized void forget(Script script) {
-        known.remove(script.digest());
+        Script removed = known.remove(script.digest());
+        knownBytes -= removed == null ? 0 : removed.weightBytes();
     }
 }

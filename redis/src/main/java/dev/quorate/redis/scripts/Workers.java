@@ -13,13 +13,19 @@ import org.jspecify.annotations.Nullable;
 public final class Workers implements Executor, AutoCloseable {
     private static final int MOST_THREADS = 4;
 
+    /** Lua nests up to 200 calls in C, each with a buffer of 8 KiB, and then matches a pattern by recursion. A thread's usual stack would overflow. */
+    private static final long STACK_BYTES = 16 << 20;
+
     private final Supplier<Interpreter> interpreters;
     private final ExecutorService threads;
 
     public Workers(Supplier<Interpreter> interpreters) {
+        this(interpreters, Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors()));
+    }
+
+    Workers(Supplier<Interpreter> interpreters, int count) {
         this.interpreters = interpreters;
-        this.threads = Executors.newFixedThreadPool(
-                Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors()), Worker::new);
+        this.threads = Executors.newFixedThreadPool(count, Worker::new);
     }
 
     /** The interpreter of the calling thread, which must be a worker. */
@@ -42,7 +48,7 @@ public final class Workers implements Executor, AutoCloseable {
         private @Nullable Interpreter interpreter;
 
         Worker(Runnable tasks) {
-            super(tasks, "redis-scripts");
+            super(null, tasks, "redis-scripts", STACK_BYTES);
             setDaemon(true);
         }
 

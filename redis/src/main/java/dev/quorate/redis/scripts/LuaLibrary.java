@@ -1,0 +1,56 @@
+package dev.quorate.redis.scripts;
+
+import dev.quorate.redis.commands.Refusal;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import party.iroiro.luajava.Lua;
+import party.iroiro.luajava.lua51.Lua51;
+
+/**
+ * Loads Lua's native library, which is in a jar and must be a file to be loaded. The binding would unpack it under a fixed name into the temporary folder, and
+ * trust a file that another user has put there. So it gets a private folder, which is deleted once the library is loaded.
+ */
+final class LuaLibrary {
+    private static final String TEMPORARY_FOLDER = "java.io.tmpdir";
+
+    private static boolean loaded;
+
+    private LuaLibrary() {}
+
+    /** @throws Refusal if the library cannot be loaded; the next call tries again */
+    static synchronized Lua newState() {
+        if (!loaded) {
+            String shared = System.getProperty(TEMPORARY_FOLDER);
+            try {
+                loadBelow(shared);
+            } catch (IOException | LinkageError unusable) {
+                throw new Refusal(
+                        Refusal.Kind.FAILED,
+                        "loading Lua from " + shared,
+                        "the gateway cannot load Lua from " + shared + " (" + unusable
+                                + "); nothing was written. Start it with KVCTL_OPTS=-Djava.io.tmpdir=FOLDER, a writable folder that allows programs");
+            }
+            loaded = true;
+        }
+        return new Lua51();
+    }
+
+    private static void loadBelow(String shared) throws IOException {
+        Path own = Files.createTempDirectory(Path.of(shared), "quorate-lua-");
+        System.setProperty(TEMPORARY_FOLDER, own.toString());
+        try (Lua first = new Lua51()) {
+            // The JVM gives the C library the user's locale, in which Lua might write 0.5 as 0,5.
+            first.openLibrary("os");
+            first.run("os.setlocale('C', 'numeric')");
+        } finally {
+            System.setProperty(TEMPORARY_FOLDER, shared);
+            try (Stream<Path> files = Files.walk(own)) {
+                files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+            }
+        }
+    }
+}
