@@ -10,6 +10,7 @@ import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.protocol.RequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the calls of one run of a script to the state of its declared key. It remembers a refusal, so that the script cannot swallow that with pcall. */
@@ -57,7 +58,7 @@ final class KeyCalls implements Interpreter.Calls {
         List<Reply> replies = new ArrayList<>();
         long weightBytes = 0;
         for (Plan.Part part : plan.parts()) {
-            if (part.key() != null && !part.key().equals(key)) {
+            if (part.key() != null && !Objects.equals(part.key(), key)) {
                 throw new Refusal(
                         Refusal.Kind.SEVERAL_KEYS,
                         "an undeclared key in a script",

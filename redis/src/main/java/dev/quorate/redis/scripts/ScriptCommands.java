@@ -65,7 +65,7 @@ public final class ScriptCommands {
         List<Bytes> keys = request.subList(3, 3 + (int) keyCount);
         List<Bytes> arguments = request.subList(3 + (int) keyCount, request.size());
         Bytes key = keys.isEmpty() ? null : keys.get(0);
-        if (!keys.stream().allMatch(other -> other.equals(key))) {
+        if (!keys.stream().allMatch(other -> other.equals(keys.get(0)))) {
             throw new Refusal(
                     Refusal.Kind.SEVERAL_KEYS,
                     "a script with several keys",

@@ -99,13 +99,14 @@ class ScriptLimitsTest {
                 .isLessThan(64L * MIB);
     }
 
-    @Test
-    void memoryIsWeighedWhateverTheScriptHasInItsRegisters() {
-        String registers = "local function unused() end unused(0" + ", 0".repeat(200) + ") ";
+    /** Each of these places a sentinel from stack slots that are registers of the script. */
+    @ParameterizedTest
+    @ValueSource(strings = {"xpcall(error, error)", "string.rep('y', 1e6):sub(2):sub(2)", "pcall(error)"})
+    void memoryIsWeighedWhateverTheScriptHasInItsRegisters(String placing) {
+        String registers = "type(0" + ", 0".repeat(200) + ") ";
+        String doubling = " local s = 'x'" + " s = s .. s".repeat(27);
 
-        assertThat(bytesWhenRefused(
-                        registers + "string.rep('y', 2^20) pcall(error) local s = 'x' for i = 1, 28 do s = s .. s end"))
-                .isLessThan(64L * MIB);
+        assertThat(bytesWhenRefused(registers + placing + doubling)).isLessThan(64L * MIB);
     }
 
     @Test
