@@ -102,10 +102,11 @@ public final class RequestDecoder {
         return Wait.FOR_INPUT;
     }
 
-    /** Gives up the request that waits for memory. No event follows for it. */
+    /** Drops the request that is being read, and skips its remaining bytes. No event follows for it. */
     public void skipRequest() {
         skipping = true;
         arguments = List.of();
+        argument = Bytes.EMPTY.array();
     }
 
     private @Nullable Event header(byte next, boolean authenticated) {
@@ -242,8 +243,7 @@ public final class RequestDecoder {
 
     private Event malformed(String cause) {
         stage = Stage.BROKEN;
-        arguments = List.of();
-        argument = Bytes.EMPTY.array();
+        skipRequest();
         return new Malformed(cause);
     }
 }

@@ -85,6 +85,9 @@ final class Intake {
         input.forEach(ByteBuf::release);
         input.clear();
         services.requests().stopWaiting(wake);
+        // A timer may keep this object for a while, so what the budget gets back must really be dropped.
+        decoder.skipRequest();
+        session.discardTransaction();
         release(partialBytes + transactionBytes);
         partialBytes = 0;
         transactionBytes = 0;

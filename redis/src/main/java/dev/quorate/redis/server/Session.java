@@ -51,6 +51,10 @@ final class Session {
         return transaction != null && !transaction.isAborted();
     }
 
+    void discardTransaction() {
+        transaction = null;
+    }
+
     Job handle(RequestDecoder.Request request) {
         services.counts().commands++;
         try {
@@ -102,12 +106,7 @@ final class Session {
             case INFO -> Job.of(Handshake.info(arguments));
             case CLIENT_SETNAME -> Job.of(Handshake.setName(arguments.get(1)));
             case CLIENT_SETINFO -> Job.of(Handshake.setInfo(arguments.get(1), arguments.get(2)));
-            case FUNCTION_FLUSH -> {
-                if (!isFlushMode(arguments.subList(1, arguments.size()))) {
-                    throw new CommandError("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
-                }
-                yield Job.of(Reply.OK);
-            }
+            case FUNCTION_FLUSH -> Job.of(flushFunctions(arguments));
             default -> throw new IllegalStateException(command + " has no handler");
         };
     }
@@ -185,6 +184,18 @@ final class Session {
         }
     }
 
+    /** There are no functions, but Redis's test suite flushes them. */
+    private static Reply flushFunctions(List<Bytes> arguments) {
+        if (arguments.size() > 2) {
+            throw new CommandError("ERR unknown subcommand or wrong number of arguments for '"
+                    + arguments.get(0).excerpt() + "'. Try FUNCTION HELP.");
+        }
+        if (!isFlushMode(arguments.subList(1, arguments.size()))) {
+            throw new CommandError("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
+        }
+        return Reply.OK;
+    }
+
     private static boolean isFlushMode(List<Bytes> options) {
         return options.isEmpty()
                 || (options.size() == 1
@@ -194,7 +205,9 @@ final class Session {
     private Reply select(Bytes number) {
         long wanted = CommandError.number(number);
         if (wanted < 0 || wanted >= services.databases()) {
-            throw new CommandError("ERR DB index is out of range");
+            // The text is that of Redis, but the operator has to learn of it.
+            throw new Refusal(
+                    Refusal.Kind.UNSUPPORTED, "SELECT of a database without a --bucket", "DB index is out of range");
         }
         database = (int) wanted;
         return Reply.OK;
