@@ -125,9 +125,10 @@ final class GatewayProcess {
     }
 
     private Gateway listen(GatewaySettings settings, QuorateClient client) {
+        SdkStore store = new SdkStore(client, options.buckets, options.deadline);
+        store.connect();
         try {
-            return new Gateway(
-                    settings, new SdkStore(client, options.buckets, options.deadline), Interpreter::open, this::log);
+            return new Gateway(settings, store, Interpreter::open, this::log);
         } catch (IOException unusable) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

@@ -42,6 +42,17 @@ public final class SdkStore implements Store {
         this.pageTimeout = pageTimeout;
     }
 
+    /**
+     * Waits for the answer to one read, whatever it is. A JVM that has just started needs long for its first connection, which would otherwise count against
+     * the deadline of the first commands.
+     */
+    public void connect() {
+        var unused = buckets.get(0)
+                .getAsync("kvctl redis")
+                .handle((seen, failure) -> true)
+                .join();
+    }
+
     @Override
     public int databases() {
         return buckets.size();
