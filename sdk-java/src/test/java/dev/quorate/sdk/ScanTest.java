@@ -70,6 +70,17 @@ class ScanTest {
     }
 
     @Test
+    void theLastHashIsThatOfTheLastEntry() {
+        Scan<String> scan = bucket.scan(SMALL_PAGES);
+        assertThatThrownBy(scan::lastHash).isInstanceOf(IllegalStateException.class);
+
+        for (ScanEntry<String> entry : scan) {
+            assertThat(keys(bucket.scan(SMALL_PAGES.withHashRange(scan.lastHash(), scan.lastHash()))))
+                    .containsExactly(entry.key());
+        }
+    }
+
+    @Test
     void readsAPageOnlyWhenItIsNeeded() {
         Iterator<ScanEntry<String>> entries = bucket.scan(SMALL_PAGES).iterator();
         assertThat(requests()).isEmpty();

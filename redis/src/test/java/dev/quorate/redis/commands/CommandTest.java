@@ -46,6 +46,14 @@ class CommandTest {
         assertThat(run("TTL k")).isEqualTo(":" + seconds);
     }
 
+    /** Valkey checks the expiry first. */
+    @Test
+    void getExChecksItsExpiryOnlyForAString() {
+        assertThat(run("GETEX k EX 0")).isEqualTo("nil");
+        run("SET k 1");
+        assertThat(run("GETEX k EX 0")).isEqualTo("-ERR invalid expire time in 'getex' command");
+    }
+
     @Test
     void timeIsThatOfTheState() {
         key = KeyState.withoutKey(1_234_567);

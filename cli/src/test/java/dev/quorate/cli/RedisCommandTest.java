@@ -1,0 +1,55 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.certificates.Authority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code kvctl redis} refuses before it listens. The node has too low a level, so no gateway starts. */
+final class RedisCommandTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource({
+        "--listen 0.0.0.0:0, 2, without a password",
+        "--listen 0.0.0.0:0 --password-file password, 2, without TLS",
+        "--listen 0.0.0.0:0 --listen-certificate gateway.pem, 2, without a password",
+        "--listen 0.0.0.0:0 --password-file password --listen-certificate gateway.pem, 1, needs cluster level 8",
+        "--listen 0.0.0.0:0 --insecure, 1, needs cluster level 8",
+        "--listen 6379, 2, --listen must be HOST:PORT",
+        "--metrics 127.0.0.1:65536, 2, --metrics must be HOST:PORT",
+        "--password-file missing, 2, it does not exist",
+        "--password-file ca.pem, 2, is no password file",
+        "--listen-certificate password, 2, --listen-certificate:",
+        "--listen-certificate-key gateway.pem, 2, needs --listen-certificate",
+        "--deadline 31s, 2, 100ms to 30s",
+        "--bucket web, 2, named twice",
+        "--ca ca.pem, 2, contains the authority's key"
+    })
+    void aMistakeEndsTheStart(String options, int exitCode, String message) throws IOException {
+        Authority authority = Authority.create(Instant.now());
+        Files.writeString(folder.resolve("ca.pem"), authority.pem());
+        Files.writeString(
+                folder.resolve("gateway.pem"),
+                authority.issueNode(List.of("localhost"), Instant.now()).pem());
+        Files.writeString(folder.resolve("password"), "secret\n");
+        try (FakeBuckets node = new FakeBuckets()) {
+            Map<String, String> environment = Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "30s");
+
+            Run run = Run.of(folder, environment, "", ("redis --bucket web " + options).split(" "));
+
+            assertThat(run.err()).contains(message);
+            assertThat(run.exitCode()).isEqualTo(exitCode);
+            assertThat(run.out()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package dev.quorate.redis.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.redis.HeldNetwork;
+import dev.quorate.redis.MemoryStore;
+import dev.quorate.redis.RespClient;
+import dev.quorate.redis.scripts.Interpreter;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/** A gateway on loopback over a {@link MemoryStore}, with the clients that a test has opened. */
+final class TestGateway implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    final MemoryStore store = new MemoryStore(System::currentTimeMillis);
+    final List<String> log = new CopyOnWriteArrayList<>();
+
+    boolean independentKeys;
+    Duration deadline = PATIENCE;
+    Passwords passwords;
+    ServerTls tls;
+    Capacity capacity = Capacity.ofHeap(512 << 20);
+    Supplier<Interpreter> interpreters = Interpreter::open;
+
+    private final List<RespClient> clients = new ArrayList<>();
+    private Gateway gateway;
+
+    /** It starts at the first call, with the settings as they are then. */
+    Gateway running() throws IOException {
+        if (gateway == null) {
+            gateway = new Gateway(
+                    new GatewaySettings(ANY_PORT, ANY_PORT, independentKeys, deadline, passwords, tls, capacity),
+                    store,
+                    interpreters,
+                    log::add);
+        }
+        return gateway;
+    }
+
+    RespClient client() throws IOException {
+        clients.add(RespClient.at(running().port()));
+        return clients.get(clients.size() - 1);
+    }
+
+    String http(String path) throws IOException {
+        return http(running().metricsPort(), path);
+    }
+
+    long metric(String name) throws IOException {
+        return metric(running().metricsPort(), name);
+    }
+
+    void awaitMetric(String name, LongPredicate condition) throws IOException {
+        awaitMetric(running().metricsPort(), name, condition);
+    }
+
+    static void awaitMetric(int port, String name, LongPredicate condition) {
+        await(name)
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> condition.test(metric(port, name)));
+    }
+
+    private static long metric(int port, String name) throws IOException {
+        String start = "quorate_redis_" + name + " ";
+        return http(port, "/metrics")
+                .lines()
+                .filter(line -> line.startsWith(start))
+                .mapToLong(line -> Long.parseLong(line.substring(start.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String http(int port, String path) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\nHost: gateway\r\n\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    /** Every test also checks that closed connections give all their memory back. */
+    @Override
+    public void close() throws IOException {
+        for (RespClient client : clients) {
+            client.close();
+        }
+        if (store.network instanceof HeldNetwork held) {
+            held.open();
+        }
+        if (gateway != null) {
+            try (Gateway ending = gateway) {
+                awaitIdle(ending.metricsPort());
+            }
+        }
+    }
+
+    /** For a test that has stopped the gateway itself. */
+    void forget() {
+        gateway = null;
+    }
+
+    static void awaitIdle(int metricsPort) {
+        for (String name : List.of("connections", "steps_running", "request_bytes", "reply_bytes", "value_bytes")) {
+            awaitMetric(metricsPort, name, value -> value == 0);
+        }
+    }
+}
