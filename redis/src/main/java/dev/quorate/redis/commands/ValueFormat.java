@@ -42,6 +42,7 @@ public final class ValueFormat {
     }
 
     /** Each name and each value follows its length, which has four bytes, big-endian. The fields keep the map's order. */
+    @SuppressWarnings("ByteBufferBackingArray") // header() allocates it, with the exact size.
     public static Bytes ofHash(Map<Bytes, Bytes> fields) {
         int size = 0;
         for (Map.Entry<Bytes, Bytes> field : fields.entrySet()) {

@@ -11,10 +11,11 @@ public sealed interface Reply {
     /** What an element takes beside its content, which is more on the heap than on the wire. */
     int ELEMENT_BYTES = 32;
 
-    /** The memory that this reply counts for. It is never less than its encoding. */
-    default long weightBytes() {
-        return ELEMENT_BYTES;
-    }
+    /**
+     * The memory that this reply counts for. It is never less than its encoding. It has no default, because the initialization of each record would then wait
+     * for that of this interface, whose constants wait for the records.
+     */
+    long weightBytes();
 
     static Reply of(long number) {
         return new Int(number);
@@ -69,9 +70,19 @@ public sealed interface Reply {
         }
     }
 
-    record Int(long value) implements Reply {}
+    record Int(long value) implements Reply {
+        @Override
+        public long weightBytes() {
+            return ELEMENT_BYTES;
+        }
+    }
 
-    record Nil() implements Reply {}
+    record Nil() implements Reply {
+        @Override
+        public long weightBytes() {
+            return ELEMENT_BYTES;
+        }
+    }
 
     record Bulk(Bytes bytes) implements Reply {
         @Override

@@ -194,7 +194,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void endThreads() {
-        thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         workers.close();
         readers.shutdownNow();
     }

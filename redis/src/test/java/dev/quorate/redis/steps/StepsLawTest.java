@@ -124,7 +124,7 @@ class StepsLawTest {
             } else if (isWrite && fate < 5) {
                 later(() -> answer.completeExceptionally(MemoryStore.unknownOutcome()));
                 if (fate == 2) {
-                    effect.get();
+                    var unused = effect.get();
                 } else if (fate == 3) {
                     loop.after(random.nextLong(40_000_000), () -> {
                         if (effect.get() == Store.Decided.STORED && answer.isDone()) {
