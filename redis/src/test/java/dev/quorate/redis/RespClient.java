@@ -25,7 +25,7 @@ public final class RespClient implements AutoCloseable {
         public String toString() {
             return switch (type) {
                 case '*' -> elements.toString();
-                case '%' -> "%" + elements;
+                case '%', '~' -> type + elements.toString();
                 case 'n' -> "nil";
                 default -> type + text;
             };
@@ -98,7 +98,8 @@ public final class RespClient implements AutoCloseable {
                 text = new String(in.readNBytes(Integer.parseInt(text)), ISO_8859_1);
                 assertThat(line()).isEmpty();
             }
-            int count = type == '*' ? Integer.parseInt(text) : type == '%' ? 2 * Integer.parseInt(text) : 0;
+            int count =
+                    type == '*' || type == '~' ? Integer.parseInt(text) : type == '%' ? 2 * Integer.parseInt(text) : 0;
             return new Parsed(
                     type, text, Stream.generate(this::read).limit(count).toList());
         } catch (IOException failure) {
