@@ -267,6 +267,7 @@ final class FakeBuckets implements AutoCloseable {
                 .setName(name)
                 .setId(bucket.getId())
                 .setSeparator(bucket.getSeparator())
+                .setType(bucket.getType())
                 .setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)

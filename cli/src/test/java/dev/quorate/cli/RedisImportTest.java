@@ -12,8 +12,11 @@ import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.rows.RowSink;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.redis.commands.ValueFormat;
+import dev.quorate.redis.protocol.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -120,6 +124,73 @@ final class RedisImportTest {
         Sibling stored = node.siblings("default", ByteString.copyFrom(binary)).get(0);
         assertThat(stored.getValue().toByteArray()).isEqualTo(binary);
         assertThat(stored.getExpireTime().getSeconds()).isBetween(endSeconds, endSeconds + PATIENCE.toSeconds());
+    }
+
+    @Test
+    void aLinearizableBucketGetsHashesAndStringsInTheFormatOfTheGateway() {
+        addLinearizable("web");
+        byte[] binary = {0, -1, '\r', '\n'};
+        redis.hset("profile", "name", "alice");
+        redis.hset("profile".getBytes(UTF_8), binary, binary);
+        long endSeconds = Instant.now().getEpochSecond() + 86_400;
+        redis.expireAt("profile", endSeconds);
+        Map<Bytes, Bytes> fields = new LinkedHashMap<>();
+        fields.put(Bytes.utf8("name"), Bytes.utf8("alice"));
+        fields.put(Bytes.wrap(binary), Bytes.wrap(binary));
+        Bytes hash = ValueFormat.ofHash(fields);
+        redis.set("lookalike".getBytes(UTF_8), hash.array());
+        redis.set("plain", "text");
+        redis.hset("wide", "page", "x".repeat(17 << 20));
+        redis.eval("for i = 1, 140000 do redis.call('HSET', KEYS[1], i, '') end", 1, "long");
+
+        Run run = kvctl(PASSWORD, "redis://127.0.0.1:" + port + " --bucket web");
+
+        assertThat(run.out()).as("%s", run).isEqualTo("3 rows imported, 2 failed\n");
+        assertThat(run.err()).contains("wide: the hash takes", "long: the hash has 140000 fields");
+        Sibling profile =
+                node.siblings("web", ByteString.copyFromUtf8("profile")).get(0);
+        assertThat(profile.getValue().toByteArray()).isEqualTo(hash.array());
+        assertThat(profile.getExpireTime().getSeconds()).isBetween(endSeconds - 1, endSeconds + PATIENCE.toSeconds());
+        assertThat(node.siblings("web", ByteString.copyFromUtf8("lookalike"))
+                        .get(0)
+                        .getValue()
+                        .toByteArray())
+                .isEqualTo(ValueFormat.ofString(hash).array())
+                .isNotEqualTo(hash.array());
+        assertThat(node.values("web", "plain")).containsExactly("text");
+    }
+
+    @Test
+    void hashesAreImportedWithoutTheRightToAskForTheirMemory() {
+        addLinearizable("web");
+        redis.hset("profile", "name", "alice");
+        redis.aclSetUser("reader", "on", ">" + PASSWORD, "~*", "+@read", "-memory");
+
+        assertThat(kvctl(PASSWORD, "redis://reader:@127.0.0.1:" + port + " --bucket web")
+                        .out())
+                .isEqualTo("1 row imported\n");
+    }
+
+    @Test
+    void aHashWhoseFieldWouldLoseItsExpiryIsRefused() {
+        assumeTrue(redis.commandList().contains("hexpire"), "single fields expire only from Redis 7.4 and Valkey 9 on");
+        addLinearizable("web");
+        redis.hset("profile", Map.of("name", "alice", "code", "1234"));
+        redis.hexpire("profile", 86_400, "code");
+
+        Run run = kvctl(PASSWORD, "redis://127.0.0.1:" + port + " --bucket web");
+
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(9);
+        assertThat(run.err()).contains("profile: a field of the hash has a TTL of its own");
+        assertThat(node.values("web", "profile")).isEmpty();
+    }
+
+    private void addLinearizable(String name) {
+        node.add(name);
+        node.buckets.compute(
+                name,
+                (same, bucket) ->
+                        bucket.toBuilder().setType(TypeName.linearizable.type()).build());
     }
 
     @Test

@@ -19,6 +19,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Separator;
+import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ public final class ImportCommand extends KvctlCommand {
             names = "--from",
             paramLabel = "URL",
             description =
-                    "Read the strings of Redis or Valkey at redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or with TLS at rediss://. The password may be in REDISCLI_AUTH instead.")
+                    "Read the strings of Redis or Valkey at redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or with TLS at rediss://. The password may be in REDISCLI_AUTH instead. A linearizable bucket also gets the hashes, for 'kvctl redis'.")
     private @Nullable String from;
 
     @Option(
@@ -177,7 +178,7 @@ public final class ImportCommand extends KvctlCommand {
                 new RowWriters(parallel, () -> new RotatingConnection(endpoints, timeout, pace), writer, tally)) {
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
                 try {
-                    source.read(new Sink(checks, writers, cluster.clock()));
+                    source.read(new Sink(checks, writers, cluster));
                 } finally {
                     // Also if the input breaks off: then exactly the rows before that line are stored.
                     writers.finish();
@@ -191,11 +192,19 @@ public final class ImportCommand extends KvctlCommand {
         private final RowChecks checks;
         private final RowWriters writers;
         private final Clock clock;
+        private final boolean suitsGateway;
 
-        Sink(RowChecks checks, RowWriters writers, Clock clock) {
+        Sink(RowChecks checks, RowWriters writers, TimedTopology cluster) {
             this.checks = checks;
             this.writers = writers;
-            this.clock = clock;
+            this.clock = cluster.clock();
+            Topology.Bucket target = cluster.bucket(bucket == null ? "default" : bucket);
+            this.suitsGateway = target != null && TypeName.of(target.getType()) == TypeName.linearizable;
+        }
+
+        @Override
+        public boolean suitsGateway() {
+            return suitsGateway;
         }
 
         @Override

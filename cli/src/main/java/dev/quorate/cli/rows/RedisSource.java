@@ -7,6 +7,8 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.RawText;
+import dev.quorate.redis.commands.ValueFormat;
+import dev.quorate.redis.protocol.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,14 +39,17 @@ import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
 
-/** Reads the strings of one database of a running Redis or Valkey, and counts its keys of other types. It changes nothing there. */
+/**
+ * Reads the strings of one database of a running Redis or Valkey, and counts its keys of other types. For a bucket that the gateway can serve, it reads
+ * hashes too, and gives all values in the gateway's format. It changes nothing in Redis.
+ */
 public final class RedisSource {
     private static final int PAGE_KEYS = 500;
     /** No node accepts more, and a string may have 512 MiB. */
-    private static final int LARGEST_VALUE_BYTES = 1 << 20;
+    static final int LARGEST_VALUE_BYTES = 1 << 20;
 
     private static final int NAMED_PER_TYPE = 5;
-    private static final long NO_TTL = -1;
+    static final long NO_TTL = -1;
 
     private final RedisUrl url;
     private final Row.Origin origin;
@@ -56,6 +61,8 @@ public final class RedisSource {
     private record Page(ScanResult<byte[]> scan, List<Found> keys) {}
 
     private record Found(ByteString key, Response<String> type, Response<Long> bytes) {}
+
+    private record Wanted(List<Found> strings, List<ByteString> hashes) {}
 
     private record Fetched(ByteString key, Response<byte[]> value, Response<Long> ttlMillis) {}
 
@@ -118,13 +125,17 @@ public final class RedisSource {
         RedisConnection redis = new RedisConnection(
                 () -> new Jedis(new HostAndPort(url.host(), url.port()), config),
                 new RedisChecks(origin, url.database(), allowStale, sink));
+        RedisHashes hashes =
+                new RedisHashes(redis, origin, sink, (key, cause) -> reject(key, url.withoutPassword(cause), sink));
         try (redis) {
             Page page = redis.read(open -> page(open, ScanParams.SCAN_POINTER_START_BINARY));
             while (true) {
+                Wanted wanted = wanted(page.keys(), sink);
                 for (List<Found> batch : Batches.of(
-                        strings(page.keys(), sink), found -> found.bytes().get().intValue())) {
+                        wanted.strings(), found -> found.bytes().get().intValue())) {
                     pass(redis.read(open -> fetch(open, batch)), sink);
                 }
+                hashes.read(wanted.hashes());
                 if (page.scan().isCompleteIteration()) {
                     return;
                 }
@@ -146,12 +157,14 @@ public final class RedisSource {
         return page;
     }
 
-    private List<Found> strings(List<Found> all, RowSink sink) {
-        List<Found> strings = new ArrayList<>();
+    private Wanted wanted(List<Found> all, RowSink sink) {
+        Wanted wanted = new Wanted(new ArrayList<>(), new ArrayList<>());
         for (Found found : all) {
             try {
                 String type = found.type().get();
-                if (!type.equals("string")) {
+                if (type.equals("hash") && sink.suitsGateway()) {
+                    wanted.hashes().add(found.key());
+                } else if (!type.equals("string")) {
                     countOther(type, found.key(), sink);
                 } else if (found.bytes().get() > LARGEST_VALUE_BYTES) {
                     reject(
@@ -160,19 +173,22 @@ public final class RedisSource {
                                     + LARGEST_VALUE_BYTES,
                             sink);
                 } else {
-                    strings.add(found);
+                    wanted.strings().add(found);
                 }
             } catch (JedisDataException refused) {
                 reject(found.key(), cause(refused), sink);
             }
         }
-        return strings;
+        return wanted;
     }
 
     private void countOther(String type, ByteString key, RowSink sink) {
         // "none" is the type of a key that has ended since the scan.
         if (!type.equals("none") && otherTypes.merge(type, 1L, Long::sum) <= NAMED_PER_TYPE) {
-            sink.warn(origin, "the " + type + " " + new Key(key) + " is not imported, because it is no string");
+            String why = type.equals("hash")
+                    ? "only a linearizable bucket takes hashes, for 'kvctl redis'"
+                    : "it is neither a string nor a hash";
+            sink.warn(origin, "the " + type + " " + new Key(key) + " is not imported, because " + why);
         }
     }
 
@@ -195,16 +211,19 @@ public final class RedisSource {
                 long ttlMillis = fetched.ttlMillis().get();
                 // Otherwise the key has ended since the scan.
                 if (value != null && ttlMillis >= NO_TTL) {
-                    sink.accept(Row.of(
-                            origin,
-                            fetched.key(),
-                            ByteString.copyFrom(value),
-                            ttlMillis == NO_TTL ? null : now.plusMillis(ttlMillis)));
+                    byte[] stored = sink.suitsGateway()
+                            ? ValueFormat.ofString(Bytes.wrap(value)).array()
+                            : value;
+                    sink.accept(Row.of(origin, fetched.key(), ByteString.copyFrom(stored), expiry(now, ttlMillis)));
                 }
             } catch (JedisDataException refused) {
                 reject(fetched.key(), cause(refused), sink);
             }
         }
+    }
+
+    static @Nullable Instant expiry(Instant now, long ttlMillis) {
+        return ttlMillis == NO_TTL ? null : now.plusMillis(ttlMillis);
     }
 
     private void reject(ByteString key, String cause, RowSink sink) {

@@ -16,4 +16,9 @@ public interface RowSink {
     default Clock clock() {
         return Clock.systemUTC();
     }
+
+    /** Whether the rows go into a bucket that the gateway for Redis clients can serve. Nothing else could read a hash in the gateway's format. */
+    default boolean suitsGateway() {
+        return false;
+    }
 }
