@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
@@ -68,6 +69,22 @@ class DevCommandsTest {
         nodeIs("echo 'out of luck'; exit 1");
         // The second report is about the second start.
         assertThat(kvctl("dev", "up").err()).contains("out of luck").doesNotContain("disk on fire");
+    }
+
+    @Test
+    void aClusterForRedisClientsTakesLargeValuesAlsoAtNodesThatJoin() throws IOException {
+        assertThat(kvctl("dev", "up", "--redis", "--clusters", "east,west").err())
+                .contains("for a single cluster");
+        upWithNodesThatEnd("--redis", "--nodes", "1");
+        ClusterFolder files = new ClusterFolder(folder.resolve(".quorate/dev"));
+        LocalCluster cluster =
+                LocalCluster.existing(files, files.read().orElseThrow(), folder.resolve("kvnode"), line -> {});
+
+        cluster.prepare(2, "256m", "rack1", "1");
+
+        assertThat(cluster.file().nodes())
+                .hasSize(2)
+                .allSatisfy(node -> assertThat(files.readConfiguration(node)).contains("maxRecord: \"1MiB\""));
     }
 
     @Test

@@ -2,8 +2,12 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.Programs.Ended;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /** The tar.gz, unpacked: its programs need nothing of the checkout. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -103,6 +108,44 @@ final class PackageIT {
         ReadmeCommands quickStart = ReadmeCommands.quickStart();
         run("sh", "-c", quickStart.script("bin/kvctl"));
         quickStart.assertOutputsIn(folder);
+    }
+
+    @Test
+    @Timeout(value = 8, unit = TimeUnit.MINUTES)
+    void aLocalClusterKeepsItsGatewayUntilItIsWiped() throws Exception {
+        String printed = kvctl("dev", "up", "--redis", "--nodes", "1", "--wait", "100s", "--timeout", "30s");
+        JsonObject first = status();
+        URI url = URI.create(first.get("redisUrl").getAsString());
+        assertThat(printed).contains("Redis clients use " + url);
+        try (Jedis redis = new Jedis(url, 60_000)) {
+            redis.mset("hello", "world", "page", "x".repeat(500_000));
+            assertThat(redis.eval("return redis.call('GET', KEYS[1])", 1, "hello"))
+                    .isEqualTo("world");
+            redis.select(1);
+            assertThat(redis.exists("hello")).isFalse();
+        }
+        assertThat(kvctl("get", "hello", "--bucket", "redis", "--timeout", "30s"))
+                .isEqualTo("world\n");
+
+        assertThat(run("bin/kvctl", "dev", "down").err()).contains("gateway stopped");
+        assertThat(ProcessIdentity.of(first.get("redisPid").getAsLong())).isEmpty();
+        assertThat(run("bin/kvctl", "dev", "status").err()).contains("the gateway for Redis clients does not run");
+
+        kvctl("dev", "up", "--wait", "100s", "--timeout", "30s");
+        JsonObject second = status();
+        kvctl("dev", "up", "--redis", "--timeout", "30s");
+        assertThat(status().get("redisPid")).isNotNull().isEqualTo(second.get("redisPid"));
+        try (Jedis redis = new Jedis(URI.create(second.get("redisUrl").getAsString()), 60_000)) {
+            assertThat(redis.strlen("page")).isEqualTo(500_000);
+        }
+        kvctl("dev", "down", "--wipe");
+        assertThat(folder.resolve(".quorate/dev")).doesNotExist();
+    }
+
+    private JsonObject status() throws IOException, InterruptedException {
+        return JsonParser.parseString(
+                        run("bin/kvctl", "dev", "status", "-o", "json").out())
+                .getAsJsonObject();
     }
 
     @Test

@@ -71,6 +71,9 @@ public final class DevDownCommand extends DevCommand {
             if (LocalAutoscaler.stop(folder)) {
                 say(prefix + "autoscaler stopped");
             }
+            if (LocalGateway.stop(folder)) {
+                say(prefix + "gateway stopped");
+            }
             ClusterFile file = folder.read().orElseThrow();
             long running = file.nodes().stream().filter(ClusterFile.Node::alive).count();
             LocalCluster.existing(folder, file, launcher(), this::say).stopAll();

@@ -4,9 +4,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.StorageReport;
-import dev.quorate.cli.local.AutoscalerFile;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.local.ProcStat;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.ExitCode;
@@ -87,12 +87,13 @@ public final class DevStatusCommand extends DevCommand {
                 .proxy()
                 .filter(proxy -> !proxy.alive())
                 .ifPresent(proxy -> say("the proxy between the nodes does not run; start it with: kvctl dev up"));
-        AutoscalerFile.read(folder)
+        CompanionFile.ofAutoscaler(folder)
                 .ifPresent(autoscaler -> say(autoscaler
                         .running()
                         .map(process -> "the autoscaler runs as process " + process.pid() + "; its log: "
                                 + folder.autoscalerLog())
                         .orElse("the autoscaler does not run; start it with: kvctl dev up")));
+        LocalGateway.describe(folder).ifPresent(this::say);
         for (ClusterFile.Node node : cluster.file().nodes()) {
             cluster.faultsOf(node).words().forEach(fault -> say(node.id() + " has " + fault));
         }
@@ -187,11 +188,12 @@ public final class DevStatusCommand extends DevCommand {
                 .map(ClusterFile.Proxy::process)
                 .filter(ProcessIdentity::alive)
                 .ifPresent(process -> json.addProperty("proxyPid", process.pid()));
-        Optional<AutoscalerFile> autoscaler = AutoscalerFile.read(folder);
+        Optional<CompanionFile> autoscaler = CompanionFile.ofAutoscaler(folder);
         json.addProperty("autoscaled", autoscaler.isPresent());
         autoscaler
-                .flatMap(AutoscalerFile::running)
+                .flatMap(CompanionFile::running)
                 .ifPresent(process -> json.addProperty("autoscalerPid", process.pid()));
+        LocalGateway.addTo(json, folder);
         json.add("disturbances", faults.toJson());
         JsonArray nodes = new JsonArray();
         for (NodeCondition condition : conditions) {

@@ -48,6 +48,7 @@ import picocli.CommandLine.Option;
             "  kvctl dev up",
             "  kvctl dev up --bucket carts:set --bucket sessions:latest,ttl=30m",
             "  kvctl dev up --secure",
+            "  kvctl dev up --redis",
             "  kvctl dev up --autoscale --most 6 --capacity 1000",
             "  kvctl dev up --nodes 5 --dir /tmp/five",
             "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
@@ -112,6 +113,13 @@ public final class DevUpCommand extends DevCommand {
                     + " 'kvctl autoscale set'; --most is " + DEFAULT_MOST + " unless it is set.")
     private boolean autoscale;
 
+    @Option(
+            names = "--redis",
+            description =
+                    "Also run 'kvctl redis --independent-keys' on port 6379 or the next free one, with the buckets"
+                            + " redis and redis-1 as databases 0 and 1. A new cluster takes values of up to 1 MiB.")
+    private boolean redis;
+
     @Mixin
     private SettingsOptions scaling;
 
@@ -127,6 +135,9 @@ public final class DevUpCommand extends DevCommand {
         readBuckets();
         checkNames();
         checkScaling();
+        require(
+                !redis || (names.isEmpty() && linked().isEmpty()),
+                "--redis is for a single cluster, not for linked ones");
         warnOfIgnoredVariables();
         if (names.isEmpty() && options().cluster().isPresent()) {
             // Fails for an unknown name, before the lock creates the folder.
@@ -168,7 +179,10 @@ public final class DevUpCommand extends DevCommand {
 
     private void upSingle() throws Exception {
         boolean isNew = !top().holdsCluster();
-        LocalCluster cluster = start(top(), () -> NodeConfiguration.single(buckets));
+        LocalCluster cluster = start(top(), () -> {
+            NodeConfiguration usual = NodeConfiguration.single(buckets);
+            return redis ? usual.withLargeRecords() : usual;
+        });
         if (autoscale) {
             setScaling(cluster, isNew);
         }
@@ -178,13 +192,32 @@ public final class DevUpCommand extends DevCommand {
             say("the autoscaler runs as process " + process.pid() + "; see 'kvctl autoscale status', and its log "
                     + top().autoscalerLog());
         }
+        String next = "kvctl put hello world";
+        if (redis || Files.exists(top().gateway())) {
+            next = "redis-cli -u " + startGateway(cluster, isNew) + " set hello world";
+        }
         if (options().json()) {
             printJson(json(cluster));
         }
-        say("next: kvctl put hello world");
+        say("next: " + next);
         if (cluster.file().proxy().isPresent()) {
             say("to cut a connection: kvctl dev partition 1 2; to restore it: kvctl dev heal");
         }
+    }
+
+    /** @param isNew whether its level was just raised, which some nodes may not know yet */
+    private String startGateway(LocalCluster cluster, boolean isNew) throws IOException, InterruptedException {
+        List<Bucket> missing;
+        try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
+            missing = RingBuckets.missing(admin.topology(), LocalGateway.buckets());
+        }
+        RingBuckets.create(() -> admin(cluster, cluster.file().nodes()), missing, isNew ? patience : Duration.ZERO);
+        String url = new LocalGateway(top(), launcher().resolveSibling("kvctl").toAbsolutePath(), this::say)
+                .start(cluster.file(), options().timeout(), patience);
+        if (!options().json()) {
+            printLine("Redis clients use " + url);
+        }
+        return url;
     }
 
     private void checkScaling() {

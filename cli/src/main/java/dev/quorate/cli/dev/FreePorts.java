@@ -68,6 +68,11 @@ final class FreePorts {
                 .get(0);
     }
 
+    /** The first free port from this one on. */
+    static int from(int first) {
+        return find(1, first, 1, FreePorts::free).get(0);
+    }
+
     private static List<Integer> find(int ports, int first, int step, IntPredicate free) {
         List<Integer> found = new ArrayList<>();
         for (int port = first; port < END_EXCLUSIVE && found.size() < ports; port += step) {

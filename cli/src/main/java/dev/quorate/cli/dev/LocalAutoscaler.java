@@ -1,7 +1,7 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.local.AutoscalerFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class LocalAutoscaler {
      */
     static ProcessIdentity start(ClusterFolder folder, List<String> options, Path home)
             throws IOException, InterruptedException {
-        AutoscalerFile former = AutoscalerFile.read(folder).orElse(null);
+        CompanionFile former = CompanionFile.ofAutoscaler(folder).orElse(null);
         List<String> chosen = options.isEmpty() && former != null ? former.options() : options;
         String root = folder.root().toString();
         if (former != null && former.options().equals(chosen) && former.root().equals(root)) {
@@ -51,13 +51,14 @@ final class LocalAutoscaler {
                 folder.root(),
                 variables,
                 folder.autoscalerLog(),
-                process -> new AutoscalerFile(chosen, root, process).write(folder));
+                process -> new CompanionFile(chosen, root, process).write(folder, folder.autoscaler()));
     }
 
     /** @return whether one was running */
     static boolean stop(ClusterFolder folder) throws IOException, InterruptedException {
-        ProcessIdentity process =
-                AutoscalerFile.read(folder).flatMap(AutoscalerFile::running).orElse(null);
+        ProcessIdentity process = CompanionFile.ofAutoscaler(folder)
+                .flatMap(CompanionFile::running)
+                .orElse(null);
         if (process != null) {
             DetachedProcess.signal("KILL", process);
             DetachedProcess.awaitEnd(process, PATIENCE);

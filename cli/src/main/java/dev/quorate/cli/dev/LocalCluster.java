@@ -182,6 +182,8 @@ public final class LocalCluster implements ProxiedNetwork {
         folder.writeSecret(
                 folder.configuration(added),
                 NodeConfiguration.joining(larger, added, new NodeConfiguration.Joining(token, rack, weight))
+                        + NodeConfiguration.largeRecords(
+                                folder.readConfiguration(cluster.nodes().get(0)))
                         + LocalSecurity.yaml(folder, added));
         folder.write(larger);
         cluster = larger;

@@ -5,6 +5,7 @@ import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.SecretFile;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +26,9 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
     /** Shorter than the default, so that data that moved away soon frees its disk. */
     private static final String TRANSFER = "transfer:\n  purgeDelay: 5s\n";
 
+    /** Sessions and cached pages of Redis libraries often exceed the default. */
+    private static final String LARGE_RECORDS = "replication:\n  maxRecord: \"1MiB\"\n";
+
     /** With a new token. */
     static NodeConfiguration of(String name, int number, Family family) {
         return new NodeConfiguration(name, number, family, SecretFile.randomHex(new SecureRandom(), SECRET_BYTES));
@@ -33,6 +37,21 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
     /** For a cluster without links. */
     static NodeConfiguration single(List<String> buckets) {
         return of("dev", 1, Family.random(buckets));
+    }
+
+    NodeConfiguration withLargeRecords() {
+        Family larger = new Family(
+                family.hashSeed(),
+                family.clusterKey(),
+                family.buckets(),
+                Map.of("maxRecord", "1MiB"),
+                family.storage());
+        return new NodeConfiguration(name, number, larger, joinToken);
+    }
+
+    /** The lines that {@link #withLargeRecords} has left in the configuration of a member, if any. A node that joins needs them too. */
+    static String largeRecords(String yaml) {
+        return yaml.contains(LARGE_RECORDS) ? LARGE_RECORDS : "";
     }
 
     static String host(ClusterFile.Node node) {

@@ -79,6 +79,12 @@ final class RingBuckets {
         }
     }
 
+    static List<Bucket> missing(Topology topology, List<Bucket> wanted) {
+        return wanted.stream()
+                .filter(bucket -> !has(topology, bucket.getName()))
+                .toList();
+    }
+
     private static boolean has(Topology topology, String name) {
         return topology.getBucketsList().stream()
                 .anyMatch(bucket -> bucket.getName().equals(name));

@@ -191,13 +191,22 @@ public final class ClusterFolder {
         return root.resolve("token");
     }
 
-    /** See {@link AutoscalerFile}. */
+    /** See {@link CompanionFile}. */
     public Path autoscaler() {
         return root.resolve("autoscaler.json");
     }
 
     public Path autoscalerLog() {
         return root.resolve("autoscaler.log");
+    }
+
+    /** Of the gateway for Redis clients; see {@link CompanionFile}. */
+    public Path gateway() {
+        return root.resolve("redis.json");
+    }
+
+    public Path gatewayLog() {
+        return root.resolve("redis.log");
     }
 
     public boolean holdsCluster() {
@@ -462,6 +471,8 @@ public final class ClusterFolder {
                 proxyLog(),
                 autoscaler(),
                 autoscalerLog(),
+                gateway(),
+                gatewayLog(),
                 linkedFile(),
                 token(),
                 publicAuthority(),

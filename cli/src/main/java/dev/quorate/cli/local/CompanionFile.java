@@ -8,33 +8,43 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The autoscaler of a local cluster. The file stays when the cluster stops, so that {@code dev up} starts the autoscaler again.
+ * A command of kvctl that runs beside the nodes of a local cluster: its autoscaler, or its gateway for Redis clients. The file stays when the cluster stops,
+ * so that {@code dev up} starts the command again.
  *
- * @param options of {@code autoscale run}, besides those that name the machines
+ * @param options those of the command that may differ from one start to the next
  * @param root the folder that it was started for, which may have been renamed since
  * @param process the one last started, alive or not; null if it belongs to another folder
  */
-public record AutoscalerFile(
+public record CompanionFile(
         List<String> options, String root, @Nullable ProcessIdentity process) {
-    public AutoscalerFile {
+    public CompanionFile {
         options = List.copyOf(options);
     }
 
     /** Empty if the cluster has no autoscaler. */
-    public static Optional<AutoscalerFile> read(ClusterFolder folder) {
-        if (!Files.exists(folder.autoscaler())) {
+    public static Optional<CompanionFile> ofAutoscaler(ClusterFolder folder) {
+        return read(folder, folder.autoscaler(), "kvctl autoscale run");
+    }
+
+    /** Empty if the cluster has no gateway. */
+    public static Optional<CompanionFile> ofGateway(ClusterFolder folder) {
+        return read(folder, folder.gateway(), "kvctl redis");
+    }
+
+    private static Optional<CompanionFile> read(ClusterFolder folder, Path file, String command) {
+        if (!Files.exists(file)) {
             return Optional.empty();
         }
         try {
-            JsonObject json = JsonParser.parseString(Files.readString(folder.autoscaler()))
-                    .getAsJsonObject();
+            JsonObject json = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
             ProcessIdentity process = ClusterFile.process(json);
-            return Optional.of(new AutoscalerFile(
+            return Optional.of(new CompanionFile(
                     json.getAsJsonArray("options").asList().stream()
                             .map(JsonElement::getAsString)
                             .toList(),
@@ -43,18 +53,18 @@ public record AutoscalerFile(
         } catch (IOException | RuntimeException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "cannot read " + folder.autoscaler() + ": " + e.getMessage(),
-                    "stop 'kvctl autoscale run' if it still runs for that folder, then delete the file",
+                    "cannot read " + file + ": " + e.getMessage(),
+                    "stop '" + command + "' if it still runs for that folder, then delete the file",
                     e);
         }
     }
 
-    public void write(ClusterFolder folder) throws IOException {
+    public void write(ClusterFolder folder, Path file) throws IOException {
         JsonObject json = new JsonObject();
         json.add("options", Json.strings(options));
         json.addProperty("root", root);
         ClusterFile.addProcess(json, process);
-        folder.replace(folder.autoscaler(), json.toString());
+        folder.replace(file, json.toString());
     }
 
     public Optional<ProcessIdentity> running() {
