@@ -108,6 +108,11 @@
                   <src>src/main/systemd/quorate.service</src>
                   <dst>/usr/lib/systemd/system/quorate.service</dst>
                 </data>
+                <data>
+                  <type>file</type>
+                  <src>src/main/systemd/quorate-redis.service</src>
+                  <dst>/usr/lib/systemd/system/quorate-redis.service</dst>
+                </data>
               </dataSet>
             </configuration>
           </execution>

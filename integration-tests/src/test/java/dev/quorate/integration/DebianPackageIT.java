@@ -49,6 +49,25 @@ final class DebianPackageIT {
             stat --dereference --format 'data %U %a' /etc/quorate/data
             """;
 
+    /** Runs the command of the gateway's unit as the unit's user, with the files that the manual asks for, and sends it a script. */
+    private static final String GATEWAY = """
+            kvctl dev down --wipe >&2
+            kvctl dev up --secure --nodes 1 --bucket web:linearizable --wait 3m --timeout 30s >&2
+            install -g quorate-redis -m 640 .quorate/dev/ca.crt .quorate/dev/token /etc/quorate/redis/
+            unit=/usr/lib/systemd/system/quorate-redis.service
+            user=$(sed -n 's/^User=//p' $unit)
+            as_user="setpriv --reuid $user --regid $user --clear-groups"
+            $as_user test -r /etc/quorate/kvnode.yaml || echo "$user cannot read the node's file"
+            mkfifo url
+            (cd / && export HOME=/nonexistent OPTIONS='--bucket web --timeout 30s --deadline 30s' &&
+                exec $as_user sh -c "exec $(sed -n 's/^ExecStart=//p' $unit)") >url &
+            head -n 1 url
+            bash -c 'exec 3<>/dev/tcp/127.0.0.1/6379; printf "%s\\r\\n" "$@" >&3; head -n 1 <&3' - \\
+                '*4' '$4' EVAL '$34' 'return redis.call("INCR", KEYS[1])' '$1' 1 '$4' hits
+            kill $!
+            wait $!
+            """;
+
     private static final String PURGE = """
             kvctl dev down --wipe >&2
             dpkg --purge quorate >&2
@@ -65,13 +84,19 @@ final class DebianPackageIT {
         Files.copy(ThisRelease.debianPackage(), folder.resolve("quorate.deb"));
         ReadmeCommands quickStart = ReadmeCommands.quickStart();
 
-        Ended ended = isolated(INSTALL + quickStart.script("kvctl") + PURGE);
+        Ended ended = isolated(INSTALL + quickStart.script("kvctl") + GATEWAY + PURGE);
 
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         quickStart.assertOutputsIn(folder);
         String version = ThisRelease.version();
         assertThat(ended.out().lines())
-                .containsExactly("package " + version.replace('-', '~'), "kvnode " + version, "data quorate 700");
+                .containsExactly(
+                        "package " + version.replace('-', '~'),
+                        "kvnode " + version,
+                        "data quorate 700",
+                        "quorate-redis cannot read the node's file",
+                        "redis://127.0.0.1:6379/0",
+                        ":1");
     }
 
     private Ended isolated(String script) throws IOException, InterruptedException {

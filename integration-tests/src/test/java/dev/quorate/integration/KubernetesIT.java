@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import dev.quorate.cli.KvctlModel;
 import dev.quorate.integration.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.ParseResult;
 
 /** The manifests are valid, and their command lines, environment, names, mounts and user found a cluster from the package. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -46,14 +51,45 @@ final class KubernetesIT {
     }
 
     @Test
+    void theGatewaysOptionsFitItsSecretsAndPorts() throws Exception {
+        Manifests manifests = new Manifests(succeeds("kubectl kustomize \"$REPOSITORY/deploy/kubernetes/redis\""));
+        JsonElement pod = Manifests.at(manifests.object("Deployment", "quorate-redis"), "spec/template/spec");
+        String[] arguments = new Gson().fromJson(Manifests.at(pod, "containers/0/args"), String[].class);
+        ParseResult options = KvctlModel.allCommands().parseArgs(arguments).subcommand();
+
+        assertThat(options.matchedOptionValue("--listen", ""))
+                .isEqualTo("0.0.0.0:"
+                        + Manifests.at(pod, "containers/0/ports/0/containerPort")
+                                .getAsInt());
+        assertThat(options.matchedOptionValue("--metrics", ""))
+                .isEqualTo("0.0.0.0:"
+                        + Manifests.at(pod, "containers/0/ports/1/containerPort")
+                                .getAsInt());
+        String mount =
+                Manifests.at(pod, "containers/0/volumeMounts/0/mountPath").getAsString();
+        assertThat(Stream.of(arguments).filter(argument -> argument.contains("=/")))
+                .hasSize(5)
+                .allMatch(argument -> argument.contains("=" + mount + "/"));
+        String sources = "volumes/0/projected/sources/";
+        assertThat(Files.readString(Path.of(REPOSITORY, "docs/redis-gateway.md")))
+                .contains(
+                        "secret generic "
+                                + Manifests.at(pod, sources + "0/secret/name").getAsString()
+                                + " --from-file=ca.crt --from-file=token --from-file=passwords",
+                        "secret tls "
+                                + Manifests.at(pod, sources + "1/secret/name").getAsString() + " ");
+    }
+
+    @Test
     void theManifestsAreValid() throws Exception {
         assumeTrue(
                 shell("python3 -m venv venv; venv/bin/pip install -q --no-compile kubernetes-validate")
                                 .exitCode()
                         == 0,
                 "Python or its registry is missing");
+        succeeds("{ echo ---; kubectl kustomize \"$REPOSITORY/deploy/kubernetes/redis\"; } >> all.yaml");
         assertThat(succeeds("venv/bin/kubernetes-validate --strict all.yaml").lines())
-                .hasSize(5)
+                .hasSize(7)
                 .allMatch(line -> line.startsWith("INFO"));
         assertThat(shell(
                                 "sed s/minReadySeconds/minReady/ all.yaml > bad.yaml; venv/bin/kubernetes-validate --strict bad.yaml")

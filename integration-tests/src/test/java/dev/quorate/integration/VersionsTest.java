@@ -31,6 +31,7 @@ final class VersionsTest {
                 new Place("sdk-typescript/package-lock.json", NPM),
                 new Place("examples/node/package.json", NPM),
                 new Place("deploy/kubernetes/kustomization.yaml", "newTag: (\\S+)"),
+                new Place("deploy/kubernetes/redis/kustomization.yaml", "newTag: (\\S+)"),
                 new Place("CHANGELOG.md", "(?s)\\A.*?\n## ([0-9]\\S*)"),
                 new Place("docs/install.md", "(?:`kvnode|rack1) +([0-9][0-9.]+)"),
                 new Place("docs/upgrade.md", "quorate_(\\S+)_all\\.deb"),

@@ -1,0 +1,14 @@
+# kubectl apply -k deploy/kubernetes/redis; docs/redis-gateway.md has the steps before it.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - deployment.yaml
+  - service.yaml
+labels:
+  - pairs:
+      app.kubernetes.io/name: quorate-redis
+    includeSelectors: true
+# The image of the nodes. Set newName to your registry.
+images:
+  - name: quorate
+    newTag: 1.0.0
