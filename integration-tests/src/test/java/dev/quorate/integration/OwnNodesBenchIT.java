@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,22 @@ final class OwnNodesBenchIT {
         assertThat(Files.readString(folder.resolve("second.svg")))
                 .contains(">Valkey ", ">etcd ", "uniform, 1 KB")
                 .isEqualTo(Files.readString(folder.resolve("first.svg")));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "redis.full",
+            matches = "true",
+            disabledReason = "it starts four gateways; set -Dredis.full=true")
+    void compareMeasuresEveryAimOfTheGateway() throws Exception {
+        String report = compare(
+                "--gateway --key-count 200 --in-flight 8 --rounds 2 --warm-up 7s --duration 300ms --timeout 30s");
+
+        assertThat(report.lines().filter(line -> line.matches(".*, (met|missed)\\|")))
+                .hasSize(4);
+        assertThat(report.lines().filter(line -> line.matches("\\|[^|]+\\|[1-9][0-9]*\\|.*")))
+                .hasSize(7);
+        assertThat(folder.resolve(".quorate/compare")).doesNotExist();
     }
 
     private static boolean succeeds(String script) throws Exception {

@@ -12,6 +12,7 @@ import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.report.Comparison;
 import dev.quorate.benchmarks.report.Svg;
+import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.sdk.ReadOptions;
@@ -41,7 +42,8 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  benchmarks/compare --save comparison.json --svg comparison.svg",
             "  kvctl bench compare --peers valkey --mixes A --keys uniform --value-sizes 100",
-            "  kvctl bench compare --from comparison.json --svg comparison.svg"
+            "  kvctl bench compare --from comparison.json --svg comparison.svg",
+            "  kvctl bench compare --gateway"
         })
 public final class BenchCompareCommand extends OwnNodesCommand {
     enum Peer {
@@ -139,6 +141,12 @@ public final class BenchCompareCommand extends OwnNodesCommand {
             description = "Measure nothing: make the report and the chart from this file of --save.")
     private @Nullable Path saved;
 
+    @Option(
+            names = "--gateway",
+            description = "Start no other store: compare Redis clients behind 'kvctl redis' with the Java SDK on one"
+                    + " linearizable bucket, with uniform keys and the first of --value-sizes.")
+    private boolean gateway;
+
     private final List<Contender> contenders = new ArrayList<>();
 
     private record Outcome(JsonObject json, CompareResult result) {
@@ -150,6 +158,9 @@ public final class BenchCompareCommand extends OwnNodesCommand {
     @Override
     protected ExitCode run() throws Exception {
         checkOptions();
+        if (gateway) {
+            return compareGateway();
+        }
         Outcome outcome = saved == null
                 ? new Outcome(measure())
                 : Comparison.read(path(saved), "kvctl bench compare", List.of("stores", "keys"), Outcome::new);
@@ -171,6 +182,11 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         require(
                 saved == null || spec().findOption("--save").getValue() == null,
                 "--save cannot be combined with --from");
+        for (String option : List.of("--peers", "--mixes", "--keys", "--svg", "--from")) {
+            require(
+                    !gateway || !spec().commandLine().getParseResult().hasMatchedOption(option),
+                    option + " cannot be combined with --gateway");
+        }
         // A wrong name must not show only after the whole run.
         for (String option : List.of("--save", "--svg")) {
             Path given = spec().findOption(option).getValue();
@@ -178,6 +194,25 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                     given == null || Svg.canWrite(path(given)),
                     "cannot write " + given + "; name another file with " + option);
         }
+    }
+
+    private ExitCode compareGateway() throws IOException, InterruptedException {
+        GatewayTrial.Size size = new GatewayTrial.Size(
+                keyCount, valueSizes.iterator().next(), inFlight, options().timeout());
+        GatewayResult result;
+        try (RunningCluster cluster = start(directory("compare"), OtherStore.NODES);
+                GatewayTrial trial = new GatewayTrial(cluster, launcher().resolveSibling("kvctl"), size, this::say)) {
+            result = trial.run(warmUp, rounds, duration);
+        }
+        JsonObject json = document();
+        json.addProperty("keys", keyCount);
+        json.addProperty("valueSize", size.valueBytes());
+        json.addProperty("inFlight", inFlight);
+        json.add("cases", result.json());
+        String method = Text.format(
+                "Three nodes, %d keys with %d B, %d in flight or as many connections of Jedis; medians of %d rounds, and the geometric mean of their ratios.\n\n",
+                keyCount, size.valueBytes(), inFlight, rounds);
+        return report(json, method + result.table());
     }
 
     private JsonObject measure() throws IOException, InterruptedException {
@@ -232,9 +267,9 @@ public final class BenchCompareCommand extends OwnNodesCommand {
             throws IOException, InterruptedException {
         say("starting " + valkey.version());
         valkey.start();
-        Target pooled = ValkeyTarget.pooled(valkey.address(1), options().timeout(), values, inFlight);
+        Target pooled = JedisTarget.pooled(valkey.address(1), options().timeout(), values, inFlight);
         contenders.add(new Contender(valkey.version(), StoreSetting.VALKEY, pooled, valkey.processes()));
-        Target batched = ValkeyTarget.batched(valkey.address(1), options().timeout(), values);
+        Target batched = JedisTarget.batched(valkey.address(1), options().timeout(), values);
         contenders.add(new Contender(
                 valkey.version() + ", batched", StoreSetting.VALKEY_BATCHED, batched, valkey.processes()));
     }

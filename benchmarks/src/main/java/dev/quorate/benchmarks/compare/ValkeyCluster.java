@@ -31,7 +31,7 @@ final class ValkeyCluster extends OtherStore {
     @Override
     public void start() throws IOException, InterruptedException {
         super.start();
-        try (Jedis primary = ValkeyTarget.connect(address(1), START_PATIENCE)) {
+        try (Jedis primary = JedisTarget.connect(address(1), START_PATIENCE)) {
             primary.set("started", "yes");
             await(1, () -> primary.waitAOF(1, NODES - 1, WAIT_MILLIS).getValue() == NODES - 1);
         } catch (JedisException refused) {

@@ -17,44 +17,69 @@ import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.KeyValue;
 
 /**
- * The primary of Valkey, through Jedis. A write succeeds when {@code WAITAOF 1 1}, sent in the same round trip, confirms that the primary and a replica have
- * synced it. Jedis blocks, so each connection has a thread, which also runs its completions.
+ * The primary of Valkey, or gateways of Quorate, through Jedis. In Valkey, a write succeeds when {@code WAITAOF 1 1}, sent in the same round trip, confirms
+ * that the primary and a replica have synced it. Jedis blocks, so each connection has a thread, which also runs its completions.
  */
-final class ValkeyTarget implements Target {
+final class JedisTarget implements Target {
     /** No closed loop has more users. */
     private static final int MOST_WAITING = 10_000;
 
     @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
     private record Request(Operation operation, byte[] key, Completion completion) {}
 
-    private final InetSocketAddress primary;
+    /** The command that a put is sent as. */
+    interface Put {
+        Response<?> send(Pipeline pipeline, byte[] key);
+
+        static Put set(UnaryOperator<byte[]> values) {
+            return (pipeline, key) -> pipeline.set(key, values.apply(key));
+        }
+    }
+
+    private enum Mode {
+        VALKEY_POOLED,
+        VALKEY_BATCHED,
+        /** A gateway answers a write only when it is synced. */
+        GATEWAYS
+    }
+
     private final Duration timeout;
-    private final UnaryOperator<byte[]> values;
+    private final Put put;
     private final boolean batched;
+    private final boolean asksForSync;
     private final BlockingQueue<Request> writes = new LinkedBlockingQueue<>(MOST_WAITING);
     private final BlockingQueue<Request> reads;
     private final List<Sender> senders = new ArrayList<>();
 
-    private ValkeyTarget(InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values, boolean batched) {
-        this.primary = primary;
+    private JedisTarget(Mode mode, Duration timeout, Put put) {
         this.timeout = timeout;
-        this.values = values;
-        this.batched = batched;
+        this.put = put;
+        this.batched = mode == Mode.VALKEY_BATCHED;
+        this.asksForSync = mode != Mode.GATEWAYS;
         this.reads = batched ? new LinkedBlockingQueue<>(MOST_WAITING) : writes;
     }
 
     /** A connection for each operation in flight, as in a program whose threads share a pool. */
-    static ValkeyTarget pooled(
+    static JedisTarget pooled(
             InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values, int connections) {
-        ValkeyTarget target = new ValkeyTarget(primary, timeout, values, false);
-        Collections.nCopies(connections, target.writes).forEach(target::addSender);
+        JedisTarget target = new JedisTarget(Mode.VALKEY_POOLED, timeout, Put.set(values));
+        Collections.nCopies(connections, target.writes).forEach(queue -> target.addSender(queue, primary));
         return target;
     }
 
     /** Sends all waiting operations as one pipeline, with one WAITAOF. That blocks its connection, so reads have another. */
-    static ValkeyTarget batched(InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values) {
-        ValkeyTarget target = new ValkeyTarget(primary, timeout, values, true);
-        List.of(target.reads, target.writes).forEach(target::addSender);
+    static JedisTarget batched(InetSocketAddress primary, Duration timeout, UnaryOperator<byte[]> values) {
+        JedisTarget target = new JedisTarget(Mode.VALKEY_BATCHED, timeout, Put.set(values));
+        List.of(target.reads, target.writes).forEach(queue -> target.addSender(queue, primary));
+        return target;
+    }
+
+    /** As {@link #pooled}, with the connections spread evenly over the gateways. */
+    static JedisTarget ofGateways(List<InetSocketAddress> gateways, Duration timeout, Put put, int connections) {
+        JedisTarget target = new JedisTarget(Mode.GATEWAYS, timeout, put);
+        for (int i = 0; i < connections; i++) {
+            target.addSender(target.writes, gateways.get(i % gateways.size()));
+        }
         return target;
     }
 
@@ -63,8 +88,8 @@ final class ValkeyTarget implements Target {
                 Math.min(Integer.MAX_VALUE, timeout.toMillis()));
     }
 
-    private void addSender(BlockingQueue<Request> queue) {
-        Sender sender = new Sender(queue);
+    private void addSender(BlockingQueue<Request> queue, InetSocketAddress server) {
+        Sender sender = new Sender(queue, server);
         senders.add(sender);
         sender.setDaemon(true);
         sender.start();
@@ -90,11 +115,13 @@ final class ValkeyTarget implements Target {
     /** One connection. Only its own thread uses its fields. */
     private final class Sender extends Thread {
         private final BlockingQueue<Request> queue;
+        private final InetSocketAddress server;
         private final List<Request> next = new ArrayList<>();
         private @Nullable Jedis jedis;
 
-        Sender(BlockingQueue<Request> queue) {
-            super("bench-valkey");
+        Sender(BlockingQueue<Request> queue, InetSocketAddress server) {
+            super("bench-jedis");
+            this.server = server;
             this.queue = queue;
         }
 
@@ -132,13 +159,13 @@ final class ValkeyTarget implements Target {
             try {
                 if (jedis == null) {
                     // Longer than that of WAITAOF, whose answer says more than a timeout of the socket.
-                    jedis = connect(primary, timeout.plusSeconds(30));
+                    jedis = connect(server, timeout.plusSeconds(30));
                 }
                 Pipeline pipeline = jedis.pipelined();
                 List<Response<?>> answers = new ArrayList<>(requests.size());
                 requests.forEach(request -> answers.add(send(pipeline, request)));
                 Response<KeyValue<Long, Long>> synced =
-                        requests.get(0).operation == Operation.GET ? null : askForSync(pipeline);
+                        asksForSync && requests.get(0).operation != Operation.GET ? askForSync(pipeline) : null;
                 pipeline.sync();
                 boolean durable = synced == null
                         || (synced.get().getKey() >= 1 && synced.get().getValue() >= 1);
@@ -165,7 +192,7 @@ final class ValkeyTarget implements Target {
             byte[] key = request.key;
             return switch (request.operation) {
                 case GET -> pipeline.get(key);
-                case PUT -> pipeline.set(key, values.apply(key));
+                case PUT -> put.send(pipeline, key);
                 case DELETE -> pipeline.del(key);
             };
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a real Valkey: an operation counts only if it did what the comparison says. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-class ValkeyTargetTest {
+class JedisTargetTest {
     private static final String PROGRAM = "valkey-server";
 
     @ParameterizedTest
@@ -60,8 +60,8 @@ class ValkeyTargetTest {
 
     private static Target connect(ValkeyCluster valkey, boolean batched, Duration timeout) {
         return batched
-                ? ValkeyTarget.batched(valkey.address(1), timeout, key -> key)
-                : ValkeyTarget.pooled(valkey.address(1), timeout, key -> key, 8);
+                ? JedisTarget.batched(valkey.address(1), timeout, key -> key)
+                : JedisTarget.pooled(valkey.address(1), timeout, key -> key, 8);
     }
 
     private static void kill(ValkeyCluster valkey, int node) {
