@@ -64,6 +64,14 @@ final class SessionsExampleIT {
     }
 
     @Test
+    void theDjangoExampleAndTheTestsOfRedisLibrariesPassRuff() throws Exception {
+        String checks =
+                "PATH=$PWD/venv/bin:$PATH; for folder in examples/django integration-tests/redis-clients/python; do"
+                        + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";
+        assertThat(Sdk.succeed(checks, work, example()).said()).contains("All checks passed");
+    }
+
+    @Test
     void everyLogoutEndsItsSessionAndNoCartLosesAnItem() throws Exception {
         try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));
                 SessionsShop shop = new SessionsShop(example(), cluster)) {

@@ -1,0 +1,155 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Pauses;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Real Redis clients use three nodes with TLS through two gateways: outside libraries and the Django example. The tests share the
+ * cluster, so that with faults comes last. {@code -Dredis.full=true} runs all libraries.
+ */
+@ExtendWith(NodeLogs.class)
+@EnabledOnOs(OS.LINUX)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class RedisClientsIT {
+    private static final boolean FULL = Boolean.getBoolean("redis.full");
+    /** No command may fail because the machine is busy. */
+    private static final Duration LONG_DEADLINE = Duration.ofSeconds(30);
+
+    @TempDir
+    private static Path folder;
+
+    private static final List<ProxiedGateway> GATEWAYS = new ArrayList<>();
+    private static Cluster cluster;
+    private static ProxiedGateway independent;
+    private static ProxiedGateway single;
+
+    @BeforeAll
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    static void start() throws IOException {
+        ClusterPlan plan = ClusterPlan.of(3, 54)
+                .withPeersProxied()
+                .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
+                .withStorage(
+                        Path.of("data"),
+                        "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, reserve: 16MiB, reservePercent: 0}");
+        cluster = Cluster.prepare(folder.resolve("cluster"), plan);
+        ProxiedGateway.publishAsLocalhost(cluster);
+        cluster.start();
+        cluster.administer("bucket", "create", "web", "--type", "linearizable");
+        cluster.administer("bucket", "create", "cache", "--type", "linearizable");
+        independent = add("127.0.0.2", "--bucket=web", "--bucket=cache", "--independent-keys");
+        single = add("127.0.0.3", "--bucket=web");
+        restartGateways(LONG_DEADLINE);
+    }
+
+    private static ProxiedGateway add(String host, String... options) throws IOException {
+        ProxiedGateway gateway = new ProxiedGateway(cluster, folder.resolve(host), host, options);
+        GATEWAYS.add(gateway);
+        return gateway;
+    }
+
+    private static void restartGateways(Duration deadline) throws IOException {
+        for (ProxiedGateway gateway : GATEWAYS) {
+            gateway.kill();
+            gateway.start(deadline);
+        }
+        GATEWAYS.forEach(ProxiedGateway::awaitServing);
+    }
+
+    @AfterEach
+    void heal() {
+        cluster.nodes().forEach(ClusterNode::heal);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        for (ProxiedGateway gateway : GATEWAYS) {
+            gateway.close();
+            System.out.println(
+                    "RedisClientsIT: the log of the gateway at " + gateway.address() + ":\n" + gateway.log());
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    static List<RedisLibrary> libraries() {
+        return FULL ? List.of(RedisLibrary.values()) : RedisLibrary.usual();
+    }
+
+    @Order(1)
+    @ParameterizedTest
+    @MethodSource("libraries")
+    void aLibraryWorksWithTheGatewayThatTheManualNames(RedisLibrary library) throws Exception {
+        ProxiedGateway gateway = library.keys == RedisLibrary.Keys.INDEPENDENT ? independent : single;
+        Map<String, Long> before = hiddenRefusals(gateway);
+
+        System.out.println(library.passAgainst(gateway.url()));
+
+        assertThat(hiddenRefusals(gateway))
+                .as("refusals that the library has swallowed")
+                .isEqualTo(before);
+    }
+
+    /** Clients try CLIENT MAINT_NOTIFICATIONS when they connect, and do without it. */
+    private static Map<String, Long> hiddenRefusals(ProxiedGateway gateway) throws IOException {
+        Map<String, Long> refusals = new TreeMap<>(gateway.refusals());
+        assertThat(refusals.remove("unsupported")).isNotNull();
+        return refusals;
+    }
+
+    @Order(2)
+    @Test
+    void inTheDjangoExampleNoUserIsLoggedOutAndNoLogoutIsUndone() throws Exception {
+        try (WaitingRoom room =
+                        new WaitingRoom(RedisLibrary.DJANGO.installed(), single.url(), folder.resolve("gunicorn.log"));
+                Visitors visitors = new Visitors(room.awaitAddress())) {
+            try {
+                visitThroughFaults(visitors);
+                System.out.println("RedisClientsIT: " + visitors.stop());
+            } catch (Exception | AssertionError failure) {
+                throw new AssertionError(failure + "\nThe log of the application:\n" + room.log(), failure);
+            }
+        }
+    }
+
+    private static void visitThroughFaults(Visitors visitors) throws Exception {
+        visitors.visitWhile("all nodes run");
+        cluster.node(2).kill();
+        visitors.visitWhile("a node is down");
+        cluster.node(2).start();
+        cluster.awaitReady();
+
+        cluster.node(3).disturb(DiskFault.STALLED);
+        visitors.visitWhile("another has a stalled disk");
+        cluster.node(3).heal();
+        cluster.node(3).pause(new Pauses(Duration.ofMillis(200), Duration.ofMillis(500)));
+        visitors.visitWhile("it pauses again and again");
+        cluster.node(3).heal();
+    }
+}
