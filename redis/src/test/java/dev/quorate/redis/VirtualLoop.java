@@ -41,9 +41,14 @@ public final class VirtualLoop implements Loop {
         long endNanos = nowNanos + duration.toNanos();
         while (!tasks.isEmpty() && tasks.peek().dueNanos() <= endNanos) {
             Task task = tasks.remove();
-            nowNanos = task.dueNanos();
+            nowNanos = Math.max(nowNanos, task.dueNanos());
             task.action().run();
         }
-        nowNanos = endNanos;
+        nowNanos = Math.max(nowNanos, endNanos);
+    }
+
+    /** Lets time pass in which no task runs, as during a computation or a pause of the process. */
+    public void spend(Duration duration) {
+        nowNanos += duration.toNanos();
     }
 }

@@ -11,25 +11,36 @@ import org.jspecify.annotations.Nullable;
 final class Batch {
     private final KeyState read;
     private final List<Unit> units;
+    private final Deadline deadline;
     private final List<Outcome> outcomes = new ArrayList<>();
     private final long expiryMillis;
     private final boolean needsWrite;
     private final @Nullable Bytes stored;
 
-    /** It leaves out the last units once the replies are large. */
-    Batch(KeyState read, List<Unit> units) {
+    /**
+     * It leaves out the last units once the replies are large, or once it has used half of the time that was left, since the write needs the other half.
+     *
+     * @param leastNanos for which it goes on however late it is, so that quick units stay together after a slow read
+     */
+    Batch(KeyState read, List<Unit> units, Deadline deadline, long leastNanos) {
         this.read = read;
         this.units = units;
+        this.deadline = deadline;
+        long leftNanos = deadline.leftNanos();
+        long keptNanos = Math.min(leftNanos / 2, leftNanos - leastNanos);
         KeyState state = read;
         boolean changed = false;
         long weightBytes = 0;
         for (int i = 0; i < units.size() && weightBytes < Unit.LARGEST_REPLY_BYTES; i++) {
             KeyState draft = state.draft();
-            Outcome outcome = units.get(i).applyTo(draft);
+            Outcome outcome = units.get(i).applyTo(draft, deadline);
             outcomes.add(outcome);
             weightBytes += outcome.weightBytes();
             changed |= outcome.changed();
             state = outcome.refusal() == null ? draft : state;
+            if (deadline.leftNanos() < keptNanos) {
+                break;
+            }
         }
         stored = changed ? state.stored() : null;
         expiryMillis = state.expiryMillis();
@@ -66,7 +77,7 @@ final class Batch {
         for (int i = 0; i < outcomes.size(); i++) {
             Outcome alone = outcomes.get(i).changed() || weightBytes >= Unit.LARGEST_REPLY_BYTES
                     ? null
-                    : units.get(i).applyTo(read.draft());
+                    : units.get(i).applyTo(read.draft(), deadline);
             Outcome outcome = alone == null || alone.changed() ? Outcome.of(failedWrite) : alone;
             weightBytes += outcome.weightBytes();
             after.add(outcome);

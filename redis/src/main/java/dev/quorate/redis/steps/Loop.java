@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 public interface Loop extends Executor {
     void after(long delayNanos, Runnable task);
 
+    /** Any thread may call it. */
     long nanos();
 
     /** This machine's time, for commands without a key. It decides nothing about keys. */

@@ -23,7 +23,7 @@ final class Step {
     private final Steps steps;
     private final Loop loop;
     private final KeyQueue queue;
-    private final long deadlineNanos;
+    private final Deadline deadline;
     private List<Unit> units;
 
     /** The nodes name their limit when they refuse a value. It is not kept beyond the step, since an operator may raise it. */
@@ -38,7 +38,7 @@ final class Step {
         this.loop = loop;
         this.queue = queue;
         this.units = units;
-        this.deadlineNanos = loop.nanos() + steps.deadlineNanos();
+        this.deadline = new Deadline(loop, steps.deadlineNanos());
     }
 
     void attempt() {
@@ -63,7 +63,11 @@ final class Step {
         // before that unit was sent.
         List<Unit> present = units;
         int limit = recordLimitBytes;
-        compute(() -> new Batch(snapshot.state(limit), present), batch -> write(snapshot, batch), this::refuseAll);
+        long leastNanos = steps.deadlineNanos() / LEAST_SHARE_OF_WRITE;
+        compute(
+                () -> new Batch(snapshot.state(limit), present, deadline, leastNanos),
+                batch -> write(snapshot, batch),
+                this::refuseAll);
     }
 
     private void write(Store.Snapshot snapshot, Batch batch) {
@@ -140,11 +144,11 @@ final class Step {
     }
 
     private boolean isLate(long afterNanos) {
-        return deadlineNanos - loop.nanos() - afterNanos < steps.deadlineNanos() / LEAST_SHARE_OF_WRITE;
+        return deadline.leftNanos() - afterNanos < steps.deadlineNanos() / LEAST_SHARE_OF_WRITE;
     }
 
     private Duration timeLeft() {
-        return Duration.ofMillis(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - loop.nanos())));
+        return Duration.ofMillis(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline.leftNanos())));
     }
 
     private Refusal outOfTime() {

@@ -57,9 +57,10 @@ public final class Steps {
         Unit unit = new Unit(parts, caller, loop.nanos());
         if (key == null) {
             KeyState state = KeyState.withoutKey(loop.wallMillis());
+            Deadline deadline = new Deadline(loop, deadlineNanos);
             loop.when(
                     CompletableFuture.supplyAsync(
-                            () -> unit.applyTo(state), unit.hasScript() ? workers : Runnable::run),
+                            () -> unit.applyTo(state, deadline), unit.hasScript() ? workers : Runnable::run),
                     caller::ended,
                     defect -> caller.ended(Outcome.of(defect)));
             return;

@@ -21,11 +21,14 @@ record Unit(List<Plan.Part> parts, Caller caller, long arrivalNanos) {
     }
 
     /** @param draft must be dropped if the outcome is a refusal */
-    Outcome applyTo(KeyState draft) {
+    Outcome applyTo(KeyState draft, Deadline deadline) {
         List<Reply> replies = new ArrayList<>(parts.size());
         long weightBytes = 0;
         try {
             for (Plan.Part part : parts) {
+                if (part.isScript()) {
+                    deadline.requireTimeForScript();
+                }
                 Reply reply = part.operation().replyTo(draft);
                 replies.add(reply);
                 weightBytes += reply.weightBytes();
