@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A pattern of {@code SCAN} and {@code KEYS}, with {@code *}, {@code ?}, classes and backslashes as in Redis. After a mismatch only the latest star takes
@@ -19,8 +20,7 @@ public final class Glob {
     /** Recognised by its identity. */
     private static final BitSet STAR = new BitSet();
 
-    /** For each place, the bytes that it accepts. */
-    private final List<BitSet> places = new ArrayList<>();
+    private final Bytes pattern;
 
     public Glob(Bytes pattern) {
         if (pattern.length() > LONGEST_BYTES) {
@@ -28,6 +28,12 @@ public final class Glob {
                     "the size of a pattern",
                     "the pattern has " + pattern.length() + " bytes, more than the limit of " + LONGEST_BYTES);
         }
+        this.pattern = pattern;
+    }
+
+    /** The matcher takes up to a hundred times the memory of the pattern, so a scan that waits must not keep one. */
+    public Predicate<Bytes> matcher() {
+        List<BitSet> places = new ArrayList<>();
         ByteBuffer in = ByteBuffer.wrap(pattern.array());
         while (in.hasRemaining()) {
             int next = take(in);
@@ -40,9 +46,11 @@ public final class Glob {
             }
             places.add(accepted);
         }
+        return key -> matches(places, key);
     }
 
-    public boolean matches(Bytes key) {
+    /** @param places for each, the bytes that it accepts */
+    private static boolean matches(List<BitSet> places, Bytes key) {
         byte[] bytes = key.array();
         int place = 0;
         int index = 0;

@@ -2,6 +2,7 @@ package dev.quorate.redis.commands;
 
 import dev.quorate.redis.protocol.Bytes;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +56,14 @@ public record ScanQuery(
         return new ScanQuery(nextCursor, count, pattern, type);
     }
 
+    /** For one page. */
+    public Predicate<Bytes> keyMatcher() {
+        return pattern == null ? key -> true : pattern.matcher();
+    }
+
     /** @param stored needed only if the query has a type */
-    public boolean selects(Bytes key, @Nullable Bytes stored) {
-        return (pattern == null || pattern.matches(key))
-                && (type == null
-                        || (stored != null && ValueFormat.typeOf(stored).word().equals(type)));
+    public boolean selectsValue(@Nullable Bytes stored) {
+        return type == null
+                || (stored != null && ValueFormat.typeOf(stored).word().equals(type));
     }
 }

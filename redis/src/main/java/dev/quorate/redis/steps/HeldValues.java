@@ -40,6 +40,10 @@ final class HeldValues {
         heldBytes -= (long) COPIES * valueBytes;
     }
 
+    long limitBytes() {
+        return limitBytes;
+    }
+
     long heldBytes() {
         return heldBytes;
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,19 @@ public final class Scans {
     private final Loop loop;
     private final Executor readers;
 
+    /** For what all running {@code KEYS} have found so far, which no budget for replies counts yet. */
+    private final long mostCollectedBytes;
+
+    private long collectedBytes;
+
     /** @param readers get at most one task for each connection */
     public Scans(Store store, Steps steps, Loop loop, Executor readers) {
         this.store = store;
         this.steps = steps;
         this.loop = loop;
         this.readers = readers;
+        this.mostCollectedBytes =
+                Math.max(Unit.LARGEST_REPLY_BYTES, steps.values().limitBytes() / 2);
     }
 
     public Job scan(int database, ScanQuery query) {
@@ -50,31 +58,11 @@ public final class Scans {
 
     public Job keys(int database, Glob pattern) {
         ScanQuery query = new ScanQuery(0, ScanQuery.LARGEST_COUNT, pattern, null);
-        return new Alone(caller -> collect(database, query, new ArrayList<>(), 0, caller));
+        return new Alone(caller -> new Collector(database, caller).readPage(query));
     }
 
     public Job flush(int firstDatabase, int lastDatabase) {
         return new Alone(caller -> new Flush(firstDatabase, lastDatabase, caller).readPage(0));
-    }
-
-    private void collect(int database, ScanQuery query, List<Reply> found, long weightBytes, Caller caller) {
-        read(database, query, caller, page -> {
-            List<Reply> more = page.keys().stream().map(Reply::of).toList();
-            found.addAll(more);
-            long weight =
-                    weightBytes + more.stream().mapToLong(Reply::weightBytes).sum();
-            if (found.size() > MOST_KEYS || weight > Unit.LARGEST_REPLY_BYTES) {
-                caller.ended(Outcome.of(new Refusal(
-                        Refusal.Kind.LIMIT,
-                        "the answer to KEYS",
-                        "KEYS has found at least " + found.size() + " keys of " + weight + " bytes, and its limits are "
-                                + MOST_KEYS + " keys and " + Unit.LARGEST_REPLY_BYTES + " bytes; use SCAN")));
-            } else if (page.nextCursor() == 0) {
-                caller.ended(Outcome.of(new Reply.Array(found)));
-            } else {
-                collect(database, query.from(page.nextCursor()), found, weight, caller);
-            }
-        });
     }
 
     private void read(int database, ScanQuery query, Caller caller, Consumer<Page> then) {
@@ -90,6 +78,7 @@ public final class Scans {
         Iterator<Store.Listed> listed =
                 store.scan(database, query.cursor() << UNUSED_BITS, pageSize, query.type() != null);
         List<Bytes> keys = new ArrayList<>();
+        Predicate<Bytes> matcher = query.keyMatcher();
         long lastCursor = -1;
         // The last key of the nodes' page only gives the cursor.
         for (int examined = 1; listed.hasNext(); examined++) {
@@ -99,7 +88,7 @@ public final class Scans {
                 return new Page(keys, cursor);
             }
             lastCursor = cursor;
-            if (query.selects(next.key(), next.stored())) {
+            if (matcher.test(next.key()) && query.selectsValue(next.stored())) {
                 keys.add(next.key());
             }
         }
@@ -129,6 +118,69 @@ public final class Scans {
                 throw refusal;
             }
             return outcomes.get(0).replies().get(0);
+        }
+    }
+
+    /** Gathers the answer to one {@code KEYS}. It is the caller of the pages. */
+    private final class Collector implements Caller {
+        private final int database;
+        private final Caller caller;
+        private final List<Reply> found = new ArrayList<>();
+        private long weightBytes;
+
+        Collector(int database, Caller caller) {
+            this.database = database;
+            this.caller = caller;
+        }
+
+        void readPage(ScanQuery query) {
+            read(database, query, this, page -> {
+                page.keys().stream().map(Reply::of).forEach(this::add);
+                Refusal refusal = exceededLimit();
+                if (refusal != null) {
+                    ended(Outcome.of(refusal));
+                } else if (page.nextCursor() == 0) {
+                    ended(Outcome.of(new Reply.Array(found)));
+                } else {
+                    readPage(query.from(page.nextCursor()));
+                }
+            });
+        }
+
+        @Override
+        public boolean isGone() {
+            return caller.isGone();
+        }
+
+        @Override
+        public void ended(Outcome outcome) {
+            collectedBytes -= weightBytes;
+            caller.ended(outcome);
+        }
+
+        private void add(Reply key) {
+            found.add(key);
+            weightBytes += key.weightBytes();
+            collectedBytes += key.weightBytes();
+        }
+
+        private @Nullable Refusal exceededLimit() {
+            if (found.size() > MOST_KEYS || weightBytes > Unit.LARGEST_REPLY_BYTES) {
+                return new Refusal(
+                        Refusal.Kind.LIMIT,
+                        "the answer to KEYS",
+                        "KEYS has found at least " + found.size() + " keys of " + weightBytes
+                                + " bytes, and its limits are " + MOST_KEYS + " keys and " + Unit.LARGEST_REPLY_BYTES
+                                + " bytes; use SCAN");
+            }
+            if (collectedBytes > mostCollectedBytes) {
+                return new Refusal(
+                        Refusal.Kind.BUSY,
+                        "memory for the answers to KEYS",
+                        "all running KEYS together have found " + collectedBytes + " bytes, more than the limit of "
+                                + mostCollectedBytes + "; use SCAN");
+            }
+            return null;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.redis.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.redis.Allocations;
 import dev.quorate.redis.protocol.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,13 +31,14 @@ class GlobTest {
         "'', a, false"
     })
     void matchesAsRedisDoes(String pattern, String key, boolean matches) {
-        assertThat(new Glob(Bytes.utf8(pattern)).matches(Bytes.utf8(key))).isEqualTo(matches);
+        assertThat(new Glob(Bytes.utf8(pattern)).matcher().test(Bytes.utf8(key)))
+                .isEqualTo(matches);
     }
 
     /** A matcher that tried each star again would never end. */
     @Test
     void manyStarsDoNotBacktrack() {
-        assertThat(new Glob(Bytes.utf8("a*".repeat(1000) + "b")).matches(Bytes.utf8("a".repeat(2048))))
+        assertThat(new Glob(Bytes.utf8("a*".repeat(1000) + "b")).matcher().test(Bytes.utf8("a".repeat(2048))))
                 .isFalse();
     }
 
@@ -44,5 +46,13 @@ class GlobTest {
     void aPatternHasALimit() {
         assertThatThrownBy(() -> new Glob(Bytes.utf8("?".repeat(8193))))
                 .hasMessageContaining("8193 bytes, more than the limit of 8192");
+    }
+
+    /** A connection can have a thousand scans waiting, for which only their requests are counted. */
+    @Test
+    void aPatternThatWaitsTakesNoMoreThanItsRequest() {
+        Bytes pattern = Bytes.utf8("?".repeat(8192));
+
+        assertThat(Allocations.bytesOf(() -> new Glob(pattern))).isLessThan(8192);
     }
 }

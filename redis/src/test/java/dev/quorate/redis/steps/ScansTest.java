@@ -6,12 +6,14 @@ import dev.quorate.redis.MemoryStore;
 import dev.quorate.redis.VirtualLoop;
 import dev.quorate.redis.Wire;
 import dev.quorate.redis.commands.Glob;
+import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.commands.ScanQuery;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.sdk.QuorateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -88,6 +90,37 @@ class ScansTest {
         assertThat(run(scans.keys(0, new Glob(Bytes.utf8("*")))))
                 .startsWith("-ERR")
                 .contains("100001 keys", "use SCAN");
+    }
+
+    @Test
+    void theAnswersThatKeysStillCollectsShareALimit() {
+        IntStream.range(0, 2100).forEach(n -> store.put(n + "k".repeat(2000), ""));
+        List<Outcome> outcomes = new ArrayList<>();
+        Caller caller = new Caller() {
+            @Override
+            public boolean isGone() {
+                return false;
+            }
+
+            @Override
+            public void ended(Outcome outcome) {
+                outcomes.add(outcome);
+            }
+        };
+        Job keys = scans.keys(0, new Glob(Bytes.utf8("*")));
+        store.hash = key -> Long.parseLong(key.excerpt().replace("k", "")) << 32;
+        IntStream.range(0, 10).forEach(n -> keys.start(0, caller));
+        loop.runFor(Duration.ofSeconds(1));
+
+        assertThat(outcomes).hasSize(10);
+        assertThat(outcomes.stream().map(Outcome::refusal).filter(Objects::nonNull))
+                .hasSizeBetween(1, 9)
+                .allMatch(refusal -> refusal.kind() == Refusal.Kind.BUSY);
+
+        outcomes.clear();
+        IntStream.range(0, 7).forEach(n -> keys.start(0, caller));
+        loop.runFor(Duration.ofSeconds(1));
+        assertThat(outcomes.stream().map(Outcome::refusal)).hasSize(7).containsOnlyNulls();
     }
 
     @Test
