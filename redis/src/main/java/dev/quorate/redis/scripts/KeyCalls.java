@@ -66,9 +66,9 @@ final class KeyCalls implements Interpreter.Calls {
             }
             Reply reply = part.operation().replyTo(state);
             replies.add(reply);
-            // MGET can name the one key thousands of times.
+            // MGET can name one key thousands of times, and HMGET one field. A whole hash has the limit of a record.
             weightBytes += reply.weightBytes();
-            if (replies.size() > 1 && weightBytes > RequestDecoder.MOST_BYTES) {
+            if (command != Command.HGETALL && weightBytes > RequestDecoder.MOST_BYTES) {
                 throw Refusal.limit(
                         "the size of a reply in a script",
                         "the reply to " + command.title() + " in the script takes at least " + weightBytes

@@ -65,7 +65,12 @@ final class LuaState implements AutoCloseable {
 
     /** The value must be a string. */
     Bytes string(int index) {
-        return copy((ByteBuffer) c.luaJ_todirectbuffer(state, index));
+        return copy(view(index));
+    }
+
+    /** The value must be a string. The buffer is Lua's own memory, and is valid only while the string stays on the stack. */
+    ByteBuffer view(int index) {
+        return (ByteBuffer) c.luaJ_todirectbuffer(state, index);
     }
 
     void push(double number) {

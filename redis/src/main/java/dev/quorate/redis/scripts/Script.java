@@ -2,9 +2,11 @@ package dev.quorate.redis.scripts;
 
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,16 @@ public final class Script {
     }
 
     public static Script of(Bytes source) {
+        return of(source, Script::sha1Hex);
+    }
+
+    static Script of(Bytes source, Function<Bytes, String> digests) {
         if (source.length() > LARGEST_BYTES) {
             throw Refusal.limit(
                     "the size of a script",
                     "the script has " + source.length() + " bytes, more than the limit of " + LARGEST_BYTES);
         }
-        return new Script(sha1Hex(source), source);
+        return new Script(digests.apply(source), source);
     }
 
     /** Its SHA-1 in lower-case hexadecimal, by which clients name it. */
@@ -57,8 +63,14 @@ public final class Script {
     }
 
     static String sha1Hex(Bytes bytes) {
+        return sha1Hex(ByteBuffer.wrap(bytes.array()));
+    }
+
+    static String sha1Hex(ByteBuffer bytes) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes.array()));
+            MessageDigest digest = MessageDigest.getInstance("SHA-1");
+            digest.update(bytes);
+            return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("every JDK has SHA-1", impossible);
         }

@@ -10,6 +10,7 @@ import dev.quorate.redis.protocol.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,17 @@ public final class ScriptCommands {
     /** The one that was used longest ago comes first. Guarded by this object, because workers remove scripts. */
     private final Map<String, Script> known = new LinkedHashMap<>(16, 0.75f, true);
 
+    private final Function<Bytes, String> digests;
     private long knownBytes;
     private long evictions;
+
+    public ScriptCommands() {
+        this(Script::sha1Hex);
+    }
+
+    ScriptCommands(Function<Bytes, String> digests) {
+        this.digests = digests;
+    }
 
     /**
      * @param command of the group {@code SCRIPTS}. The parts of its plan must run on the {@link Workers}
@@ -116,13 +126,19 @@ public final class ScriptCommands {
     }
 
     private synchronized Script remember(Bytes source) {
-        Script script = Script.of(source);
+        Script script = Script.of(source, digests);
         Script earlier = known.get(script.digest());
-        // The earlier one has its bytecode. Two sources can have one SHA-1, and EVAL must run the one that was sent.
-        if (earlier != null && earlier.source().equals(source)) {
+        if (earlier != null) {
+            // Two sources can have one SHA-1, and no client may get to run another script than the one it has sent.
+            if (!earlier.source().equals(source)) {
+                throw new Refusal(
+                        Refusal.Kind.FAILED,
+                        "two scripts with one digest",
+                        "another script has the digest " + script.digest()
+                                + " too; nothing was written. Change this one, for example by a comment");
+            }
             return earlier;
         }
-        forget(script);
         known.put(script.digest(), script);
         knownBytes += script.weightBytes();
         while (known.size() > MOST_SCRIPTS || knownBytes > MOST_BYTES) {

@@ -93,7 +93,7 @@ final class ScriptRun {
             lua.pushCopy(1);
             require(lua.call(1, 1));
         }
-        push(Reply.bulk(Script.sha1Hex(lua.type(-1) == LUA_TSTRING ? lua.string(-1) : Bytes.EMPTY)));
+        push(Reply.bulk(lua.type(-1) == LUA_TSTRING ? Script.sha1Hex(lua.view(-1)) : Script.sha1Hex(Bytes.EMPTY)));
         return 1;
     }
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class OneKey implements AutoCloseable {
     static final long NOW_MILLIS = 1_800_000_000_123L;
 
-    final ScriptCommands scripts = new ScriptCommands();
+    ScriptCommands scripts = new ScriptCommands();
 
     private final Workers worker;
     private KeyState state = new KeyState(1, null, KeyState.NEVER, NOW_MILLIS, KeyState.LARGEST_RECORD_BYTES);

@@ -129,6 +129,19 @@ class SandboxTest {
         assertThat(key.eval(script, "a")).isEqualTo(":0");
     }
 
+    /** SHA-1 has known collisions. */
+    @Test
+    void aSecondSourceWithOneDigestCannotReplaceTheFirst() {
+        key.scripts = new ScriptCommands(source -> "same");
+        assertThat(key.call("SCRIPT", "LOAD", "return 1")).isEqualTo("$same");
+
+        assertThat(key.refusal("return 2")).contains("another script has the digest same", "nothing was written");
+        assertThat(key.refusal("no Lua")).contains("another script has the digest same");
+        assertThat(key.call("EVALSHA", "same", "0")).isEqualTo(":1");
+        key.call("SCRIPT", "FLUSH");
+        assertThat(key.eval("return 2")).isEqualTo(":2");
+    }
+
     @Test
     void aSeedEndsWithItsRun() {
         String draw = "return {math.random(1e9), math.random(1e9), math.random(1e9)}";

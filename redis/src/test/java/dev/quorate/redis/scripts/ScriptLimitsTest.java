@@ -3,6 +3,12 @@ package dev.quorate.redis.scripts;
 import static dev.quorate.redis.scripts.ScriptsTest.digest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.redis.Allocations;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,6 +172,28 @@ class ScriptLimitsTest {
         assertThat(key.refusal(many.formatted("s", "ping")))
                 .contains("a command of the script has at least 5000004 bytes, more than the limit of 4194304");
         assertThat(key.refusal(many.formatted("KEYS[1]", "mget"))).contains("the reply to MGET", "limit of 4194304");
+    }
+
+    @Test
+    void oneFieldCountsEachTimeThatHmgetNamesItButAWholeHashAlwaysFits() {
+        assertThat(key.refusal("""
+                redis.call('hset', KEYS[1], 'f', ('x'):rep(1e6))
+                redis.call('hmget', KEYS[1], 'f', 'f', 'f', 'f', 'f')""")).contains("the reply to HMGET", "limit of 4194304");
+
+        Stream<String> fields = IntStream.range(0, 70_000).boxed().flatMap(n -> Stream.of(n.toString(), ""));
+        assertThat(key.call(Stream.concat(Stream.of("HSET", "k"), fields).toArray(String[]::new)))
+                .isEqualTo(":70000");
+        assertThat(key.eval("return #redis.call('hgetall', KEYS[1])")).isEqualTo(":140000");
+    }
+
+    /** Four workers with a copy each would exhaust a small heap. */
+    @Test
+    void theDigestOfALargeStringTakesNoHeap() {
+        Script script = Script.of(Bytes.latin1("return redis.sha1hex(('x'):rep(2^22))"));
+        try (Interpreter lua = new LuaInterpreter(() -> new Watchdog(() -> 0, line -> {}))) {
+            assertThat(Allocations.bytesOf(() -> lua.run(script, List.of(), List.of(), request -> Reply.NIL)))
+                    .isLessThan(MIB);
+        }
     }
 
     private long bytesWhenRefused(String script) {
