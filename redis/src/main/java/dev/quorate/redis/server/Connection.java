@@ -5,7 +5,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The socket of one client. It reads while its {@link Intake} can decode, and sends the answers of its {@link Pipeline}. Clients resend their commands after
- * a disconnect, so the gateway closes a connection only after QUIT or a malformed request, and when it stops. Confined to the loop.
+ * a disconnect, so the gateway closes a connection only after QUIT or a malformed request, if the client stalls, and when it stops.
+ * Confined to the loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
     private static final int PIECE_BYTES = 64 << 10;
@@ -28,18 +29,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final Refusal STOPPING =
             new Refusal(Refusal.Kind.BUSY, "the stop of the gateway", "the gateway is stopping; nothing was written");
 
+    private static final Refusal NOT_READING =
+            new Refusal(Refusal.Kind.LIMIT, "a client that read no reply for " + Patience.SECONDS + " seconds", "");
+
     private final Services services;
-    private final SocketChannel channel;
+    private final DuplexChannel channel;
     private final Session session;
     private final Pipeline pipeline;
     private final Intake intake;
+    private final Patience forReading = new Patience();
     private @Nullable ByteBuf output;
     private long socketBytes;
     private boolean scheduled;
     private boolean closing;
     private boolean closed;
 
-    Connection(Services services, SocketChannel channel) {
+    Connection(Services services, DuplexChannel channel) {
         this.services = services;
         this.channel = channel;
         this.session = new Session(services, ++services.counts().connections);
@@ -52,6 +57,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         intake.end();
         pipeline.refuseUnstarted(STOPPING);
         wake();
+    }
+
+    void secondPassed() {
+        if (socketBytes > 0 && forReading.runsOut()) {
+            forReading.renew();
+            services.refusals().record(NOT_READING);
+            close();
+        } else {
+            intake.secondPassed();
+        }
     }
 
     @Override
@@ -130,6 +145,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 break;
             }
             any = true;
+            // Most libraries send a whole pipeline before they read, however long that takes.
+            forReading.renew();
             intake.release(answer.requestBytes());
             if (!closed) {
                 answer.protocol().encode(answer.reply(), this::append);
@@ -157,6 +174,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         socketBytes += bytes;
         services.replies().take(bytes);
         var unused = channel.writeAndFlush(piece).addListener(sent -> {
+            forReading.renew();
             socketBytes -= bytes;
             services.replies().release(bytes);
             if (!sent.isSuccess()) {

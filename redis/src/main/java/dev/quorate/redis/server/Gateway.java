@@ -23,8 +23,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -57,7 +55,7 @@ public final class Gateway implements AutoCloseable {
             Executors.newFixedThreadPool(SCAN_THREADS, new DefaultThreadFactory("redis-scans", true));
     private final Workers workers;
     private final Services services;
-    private final Set<Connection> connections = new HashSet<>();
+    private final Connections connections;
     private final CountDownLatch drained = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final Channel listener;
@@ -75,6 +73,7 @@ public final class Gateway implements AutoCloseable {
         workers = new Workers(interpreters);
         services = Services.of(
                 settings, store, new NettyLoop(thread.next()), workers, readers, new SplittableRandom(), log);
+        connections = new Connections(services, this::checkDrained);
         try {
             listener = listen(settings.listen(), this::accept);
             metricsListener = settings.metrics() == null ? null : listen(settings.metrics(), this::acceptForMetrics);
@@ -101,7 +100,7 @@ public final class Gateway implements AutoCloseable {
         }
         services.loop().execute(() -> {
             var unused = listener.close();
-            connections.forEach(Connection::stop);
+            connections.stop();
             checkDrained();
         });
         Duration patience = services.settings().deadline().multipliedBy(2).plus(READING_AT_STOP);
@@ -126,13 +125,7 @@ public final class Gateway implements AutoCloseable {
         if (tls != null) {
             channel.pipeline().addLast(tls.newHandler());
         }
-        Connection connection = new Connection(services, channel);
-        channel.pipeline().addLast(connection);
-        connections.add(connection);
-        var unused = channel.closeFuture().addListener(closed -> {
-            connections.remove(connection);
-            checkDrained();
-        });
+        connections.add(channel);
     }
 
     /** @param plaintext otherwise the client gets no reply, since a handshake would cost more than the connection */
@@ -159,7 +152,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void checkDrained() {
-        if (stopping.get() && connections.isEmpty()) {
+        if (stopping.get() && connections.size() == 0) {
             drained.countDown();
         }
     }

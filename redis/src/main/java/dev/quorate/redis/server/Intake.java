@@ -11,7 +11,8 @@ import java.util.Deque;
 
 /**
  * Decodes the input of one connection into jobs, as far as memory allows. A connection with unanswered commands simply waits for them. One without waits for
- * the others, but only until the deadline, since they may all hold half a command and wait too. Confined to the loop.
+ * the others, but only until the deadline, since they may all hold half a command and wait too. A client gets a limited time for AUTH, for the rest of a
+ * command and for the rest of a transaction. Confined to the loop.
  */
 final class Intake {
     /** A connection without unanswered commands may always hold this much, so that others' large commands cannot stop its small ones. */
@@ -22,12 +23,32 @@ final class Intake {
 
     private static final int MOST_JOBS_BEFORE_AUTH = 16;
 
+    /** What a job takes on the heap beside its arguments, and each of its tasks. For a short command, that is several times as much as they do. */
+    private static final int JOB_BYTES = 512;
+
+    private static final int TASK_BYTES = 256;
+
+    private static final Refusal LATE_AUTH = new Refusal(
+            Refusal.Kind.NO_PASSWORD,
+            "no AUTH within " + Patience.SECONDS + " seconds",
+            "Authentication required within " + Patience.SECONDS + " seconds.");
+    private static final Refusal LATE_COMMAND = new Refusal(
+            Refusal.Kind.MALFORMED,
+            "half a command for " + Patience.SECONDS + " seconds",
+            "the command was not complete after " + Patience.SECONDS + " seconds; nothing was written");
+    private static final Refusal LATE_EXEC = Refusal.limit(
+            "the time of a transaction",
+            "the transaction was open for more than the limit of " + Patience.SECONDS + " seconds");
+
     private final Services services;
     private final Session session;
     private final Pipeline pipeline;
     private final Runnable wake;
     private final RequestDecoder decoder = new RequestDecoder(this::reserve);
     private final Deque<ByteBuf> input = new ArrayDeque<>();
+    private final Patience forAuth = new Patience();
+    private final Patience forCommand = new Patience();
+    private final Patience forExec = new Patience();
 
     /** All that the connection holds of the budget. The next two are parts of it. */
     private long heldBytes;
@@ -63,8 +84,7 @@ final class Intake {
     }
 
     void decode() {
-        while (!input.isEmpty()
-                && pipeline.size() < (session.isAuthenticated() ? Pipeline.MOST_JOBS : MOST_JOBS_BEFORE_AUTH)) {
+        while (!input.isEmpty() && hasRoomForJob()) {
             ByteBuf bytes = input.getFirst();
             ByteBuffer view = bytes.nioBuffer();
             int available = view.remaining();
@@ -76,6 +96,21 @@ final class Intake {
                 return;
             }
             handle(event);
+        }
+    }
+
+    /** While input waits here, the gateway is the slow one, so that time counts only against a client without the password. */
+    void secondPassed() {
+        if (ended) {
+            return;
+        }
+        if (!session.isAuthenticated() && forAuth.runsOut()) {
+            endWith(LATE_AUTH);
+        } else if (input.isEmpty() && partialBytes > 0 && forCommand.runsOut()) {
+            // It cannot be skipped: after a lost MULTI or SELECT, the next commands would do something else.
+            endWith(LATE_COMMAND);
+        } else if (input.isEmpty() && transactionBytes > 0 && forExec.runsOut()) {
+            abortTransaction(LATE_EXEC);
         }
     }
 
@@ -98,6 +133,25 @@ final class Intake {
         services.requests().release(bytes);
     }
 
+    private boolean hasRoomForJob() {
+        int jobs = pipeline.size();
+        return jobs == 0
+                || (jobs < (session.isAuthenticated() ? Pipeline.MOST_JOBS : MOST_JOBS_BEFORE_AUTH)
+                        && services.requests().hasRoom(0));
+    }
+
+    private void endWith(Refusal lastReply) {
+        enqueue(session.refuse(lastReply));
+        end();
+        wake.run();
+    }
+
+    private void abortTransaction(Refusal replyToExec) {
+        session.abortTransaction(replyToExec);
+        release(transactionBytes);
+        transactionBytes = 0;
+    }
+
     private void handle(RequestDecoder.Event event) {
         if (event instanceof RequestDecoder.Request request) {
             enqueue(session.handle(request));
@@ -106,15 +160,25 @@ final class Intake {
         } else if (event instanceof RequestDecoder.Malformed malformed) {
             enqueue(session.refuse(new Refusal(Refusal.Kind.MALFORMED, malformed.cause(), malformed.cause())));
         } else if (event == RequestDecoder.Wait.FOR_MEMORY) {
-            decoder.skipRequest();
-            enqueue(session.refuse(new Refusal(
-                    Refusal.Kind.BUSY,
-                    "memory for commands",
-                    "other commands hold " + services.requests().usedBytes() + " of the gateway's "
-                            + services.requests().limitBytes() + " bytes for commands; nothing was written")));
+            stopWaitingForMemory();
         }
         if (event instanceof RequestDecoder.Malformed || session.hasQuit()) {
             end();
+        }
+    }
+
+    private void stopWaitingForMemory() {
+        Refusal refusal = new Refusal(
+                Refusal.Kind.BUSY,
+                "memory for commands",
+                "other commands hold " + services.requests().usedBytes() + " of the gateway's "
+                        + services.requests().limitBytes() + " bytes for commands; nothing was written");
+        if (transactionBytes > 0) {
+            // The command may be the EXEC, which must end the transaction. Without the queued ones, it has room.
+            abortTransaction(refusal);
+        } else {
+            decoder.skipRequest();
+            enqueue(session.refuse(refusal));
         }
     }
 
@@ -123,7 +187,13 @@ final class Intake {
         partialBytes = 0;
         transactionBytes = session.holdsRequests() ? bytes : 0;
         waits = false;
-        pipeline.add(job, session.protocol(), bytes - transactionBytes);
+        forCommand.renew();
+        if (transactionBytes == 0) {
+            forExec.renew();
+        }
+        long jobBytes = JOB_BYTES + (long) TASK_BYTES * job.tasks();
+        take(jobBytes);
+        pipeline.add(job, session.protocol(), jobBytes + bytes - transactionBytes);
     }
 
     private boolean reserve(long bytes) {
@@ -132,11 +202,15 @@ final class Intake {
                 ? budget.hasRoom(bytes) || heldBytes + bytes <= SMALL_BYTES
                 : budget.hasRoom(bytes) && heldBytes < budget.limitBytes() / SHARES;
         if (allowed) {
-            budget.take(bytes);
-            heldBytes += bytes;
+            take(bytes);
             partialBytes += bytes;
         }
         return allowed;
+    }
+
+    private void take(long bytes) {
+        heldBytes += bytes;
+        services.requests().take(bytes);
     }
 
     private boolean goesOnWaiting() {

@@ -107,14 +107,15 @@ final class Pipeline {
             return null;
         }
         unanswered.remove();
-        heldBytes -= entry.replyBytes;
-        services.replies().release(entry.replyBytes);
         Reply reply;
         try {
             reply = entry.job.answer(Arrays.asList(entry.outcomes));
+            requireRoom(entry, reply);
         } catch (Refusal refusal) {
             reply = abandoned ? refusal.reply() : services.refusals().record(refusal);
         }
+        heldBytes -= entry.replyBytes;
+        services.replies().release(entry.replyBytes);
         return new Answer(reply, entry.protocol, entry.requestBytes);
     }
 
@@ -129,9 +130,25 @@ final class Pipeline {
         unstarted.forEach(entry -> entry.refusal = refusal);
     }
 
-    /** The oldest job must go on whatever it holds, since nothing can be sent before it has ended. */
+    /**
+     * The oldest job must go on whatever it holds, since nothing can be sent before it has ended. A small reply is never refused, so the other jobs start only
+     * while the budget could take one for each task that runs in any connection.
+     */
     private boolean hasRoomFor(Entry entry, long socketBytes) {
-        return entry == unanswered.peek() || socketBytes + heldBytes < MOST_UNSENT_BYTES;
+        return entry == unanswered.peek()
+                || (socketBytes + heldBytes < MOST_UNSENT_BYTES
+                        && services.replies().hasRoom((services.counts().runningTasks + 1) * SMALL_REPLY_BYTES));
+    }
+
+    /** For the part of a reply that no task has brought, such as the argument of ECHO. */
+    private void requireRoom(Entry entry, Reply reply) {
+        long moreBytes = reply.weightBytes() - entry.replyBytes;
+        Refusal noRoom = moreBytes <= SMALL_REPLY_BYTES
+                ? null
+                : lackOfRoom(entry, moreBytes, Arrays.stream(entry.outcomes).anyMatch(Outcome::changed));
+        if (noRoom != null) {
+            throw noRoom;
+        }
     }
 
     private boolean mayRunNow(@Nullable DatabaseKey key) {
@@ -146,6 +163,7 @@ final class Pipeline {
 
     private void start(Entry entry, int task) {
         running++;
+        services.counts().runningTasks++;
         runningKey = entry.job.key(task);
         entry.job.start(task, new Caller() {
             @Override
@@ -156,6 +174,7 @@ final class Pipeline {
             @Override
             public void ended(Outcome outcome) {
                 running--;
+                services.counts().runningTasks--;
                 keep(entry, task, outcome);
                 wake.run();
             }

@@ -26,6 +26,7 @@ record Services(
         long connections;
         long commands;
         long readingPauses;
+        long runningTasks;
     }
 
     /**

@@ -55,6 +55,13 @@ final class Session {
         transaction = null;
     }
 
+    /** Drops the queued commands. The transaction stays open, since the client's next commands still belong to it. */
+    void abortTransaction(Refusal replyToExec) {
+        if (transaction != null) {
+            transaction.abort(replyToExec);
+        }
+    }
+
     Job handle(RequestDecoder.Request request) {
         services.counts().commands++;
         try {
@@ -131,6 +138,10 @@ final class Session {
     }
 
     private Job execute(Transaction ended) {
+        Refusal cause = ended.cause();
+        if (cause != null) {
+            throw cause;
+        }
         if (ended.isAborted()) {
             throw new CommandError("EXECABORT Transaction discarded because of previous errors.");
         }

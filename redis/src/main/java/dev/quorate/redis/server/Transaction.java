@@ -6,6 +6,7 @@ import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.RequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The commands between MULTI and EXEC. Together they have the limits of one command. */
 final class Transaction {
@@ -15,6 +16,7 @@ final class Transaction {
     private int wireBytes;
     private int arguments;
     private boolean aborted;
+    private @Nullable Refusal cause;
 
     void add(Command command, RequestDecoder.Request request) {
         if (aborted) {
@@ -35,6 +37,17 @@ final class Transaction {
     void abort() {
         aborted = true;
         queued.clear();
+    }
+
+    /** For a cause of which the client has not heard, so that EXEC must name it. */
+    void abort(Refusal untold) {
+        abort();
+        cause = untold;
+    }
+
+    @Nullable
+    Refusal cause() {
+        return cause;
     }
 
     boolean isAborted() {
