@@ -13,11 +13,17 @@ import (
 	kv "quorate.dev/linearizability/kv/v1"
 )
 
+// A store is the nodes of a cluster, or gateways in front of them.
+type store interface {
+	use(endpoints []string) error
+	perform(c *client, in request) response
+}
+
 // A client performs one operation at a time. Its conditions rest on what it last read or wrote.
 type client struct {
-	cluster *cluster
-	bucket  string
-	random  *rand.Rand
+	store  store
+	bucket string
+	random *rand.Rand
 
 	key     string
 	seen    int64
@@ -46,28 +52,28 @@ func (c *client) choose(key string) request {
 }
 
 // perform repeats a write with an unknown outcome once, with the same request id, at any node.
-func (c *client) perform(in request) response {
+func (nodes *cluster) perform(c *client, in request) response {
 	id := fmt.Appendf(nil, "%x", c.random.Uint64())
-	first := c.attempt(in, &kv.WriteOptions{RequestId: id, Attempt: 1})
+	first := nodes.attempt(c, in, &kv.WriteOptions{RequestId: id, Attempt: 1})
 	if first.outcome != unknown {
 		return first
 	}
 	if in.kind == get {
 		return response{outcome: noEffect}
 	}
-	if second := c.attempt(in, &kv.WriteOptions{RequestId: id, Attempt: 2}); second.outcome != noEffect {
+	if second := nodes.attempt(c, in, &kv.WriteOptions{RequestId: id, Attempt: 2}); second.outcome != noEffect {
 		return second
 	}
 	return first
 }
 
-func (c *client) attempt(in request, options *kv.WriteOptions) response {
-	node := c.cluster.anyNode(c.random)
+func (nodes *cluster) attempt(c *client, in request, options *kv.WriteOptions) response {
+	node := nodes.anyNode(c.random)
 	if node == nil {
 		return response{outcome: noEffect}
 	}
 	stub, key := kv.NewKvServiceClient(node), []byte(c.key)
-	ctx, cancel := c.cluster.callContext()
+	ctx, cancel := nodes.callContext()
 	defer cancel()
 	var context []byte
 	options.IfAbsent = in.conditional && in.expected == 0
@@ -89,7 +95,7 @@ func (c *client) attempt(in request, options *kv.WriteOptions) response {
 		return response{outcome: outcomeOf(err), version: answer.GetVersion()}
 	case increment:
 		answer, err := stub.Increment(ctx, &kv.IncrementRequest{Bucket: c.bucket, Key: key, Amount: in.value, Options: options})
-		return response{outcomeOf(err), answer.GetValue(), answer.GetVersion()}
+		return response{outcome: outcomeOf(err), value: answer.GetValue(), version: answer.GetVersion()}
 	default:
 		_, err := stub.Delete(ctx, &kv.DeleteRequest{Bucket: c.bucket, Key: key, Context: context, Options: options})
 		return response{outcome: outcomeOf(err)}
@@ -108,7 +114,7 @@ func newest(siblings []*kv.Sibling, result outcome) response {
 	if err != nil {
 		log.Fatalf("a read gave a value that no client has written: %v", err)
 	}
-	return response{result, value, last.GetVersion()}
+	return response{outcome: result, value: value, version: last.GetVersion()}
 }
 
 // outcomeOf trusts the reasons that the API describes as "Written: no", so the check covers that promise too.

@@ -22,7 +22,7 @@ type cluster struct {
 	token string
 
 	mutex sync.Mutex
-	nodes []*grpc.ClientConn
+	all   []*grpc.ClientConn
 }
 
 func newCluster(authority, token string) (*cluster, error) {
@@ -31,14 +31,14 @@ func newCluster(authority, token string) (*cluster, error) {
 }
 
 // use adds the nodes that are new. Those that have left stay, as they would in a client with an old list.
-func (c *cluster) use(endpoints []string) error {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
+func (nodes *cluster) use(endpoints []string) error {
+	nodes.mutex.Lock()
+	defer nodes.mutex.Unlock()
 	for _, address := range endpoints {
-		if slices.ContainsFunc(c.nodes, func(node *grpc.ClientConn) bool { return node.Target() == address }) {
+		if slices.ContainsFunc(nodes.all, func(node *grpc.ClientConn) bool { return node.Target() == address }) {
 			continue
 		}
-		node, err := grpc.NewClient(address, grpc.WithTransportCredentials(c.tls), grpc.WithDisableRetry(), grpc.WithNoProxy(),
+		node, err := grpc.NewClient(address, grpc.WithTransportCredentials(nodes.tls), grpc.WithDisableRetry(), grpc.WithNoProxy(),
 			grpc.WithConnectParams(grpc.ConnectParams{
 				Backoff:           backoff.Config{BaseDelay: 200 * time.Millisecond, Multiplier: 1, MaxDelay: time.Second},
 				MinConnectTimeout: 20 * time.Second,
@@ -46,24 +46,24 @@ func (c *cluster) use(endpoints []string) error {
 		if err != nil {
 			return err
 		}
-		c.nodes = append(c.nodes, node)
+		nodes.all = append(nodes.all, node)
 	}
 	return nil
 }
 
 // anyNode returns a connected node, or nil. A write to any other would only add an unknown outcome.
-func (c *cluster) anyNode(random *rand.Rand) *grpc.ClientConn {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	for _, i := range random.Perm(len(c.nodes)) {
-		if c.nodes[i].GetState() == connectivity.Ready {
-			return c.nodes[i]
+func (nodes *cluster) anyNode(random *rand.Rand) *grpc.ClientConn {
+	nodes.mutex.Lock()
+	defer nodes.mutex.Unlock()
+	for _, i := range random.Perm(len(nodes.all)) {
+		if nodes.all[i].GetState() == connectivity.Ready {
+			return nodes.all[i]
 		}
-		c.nodes[i].Connect()
+		nodes.all[i].Connect()
 	}
 	return nil
 }
 
-func (c *cluster) callContext() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(metadata.AppendToOutgoingContext(context.Background(), "authorization", "Bearer "+c.token), callTimeout)
+func (nodes *cluster) callContext() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(metadata.AppendToOutgoingContext(context.Background(), "authorization", "Bearer "+nodes.token), callTimeout)
 }

@@ -1,7 +1,8 @@
-// Command linearizability records what concurrent clients see through plain gRPC stubs, and checks each key's history with Porcupine.
+// Command linearizability records what concurrent clients see through plain gRPC stubs, or through go-redis and gateways, and checks each
+// key's history with Porcupine.
 //
-// It shares no code with the nodes or the SDKs. LinearizabilityIT drives it with one line of JSON for each step, and gets one line back.
-// The step {"endpoints": [...]} names the nodes to use, and {"check": true} ends the clients and checks their history.
+// It shares no code with the nodes or the SDKs. A test drives it with one line of JSON for each step, and gets one line back.
+// The step {"endpoints": [...]} names the nodes or gateways to use, and {"check": true} ends the clients and checks their history.
 package main
 
 import (
@@ -27,15 +28,19 @@ func main() {
 	var load workload
 	authority := flag.String("ca", "", "the file with the cluster's authority")
 	token := flag.String("token", "", "the token of a user who may write the bucket")
+	throughGateways := flag.Bool("redis", false, "the endpoints are gateways for Redis clients; -ca, -token and -bucket are theirs")
 	flag.StringVar(&load.bucket, "bucket", "", "the bucket")
 	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
 	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
 	flag.DurationVar(&load.rest, "rest", 18*time.Minute, "after this time, by which its tombstone may be collected, a key is used once more")
 	flag.Parse()
 
-	cluster, err := newCluster(*authority, *token)
-	if err != nil {
-		log.Fatal(err)
+	var cluster store = newGateways()
+	if !*throughGateways {
+		var err error
+		if cluster, err = newCluster(*authority, *token); err != nil {
+			log.Fatal(err)
+		}
 	}
 	load.start(cluster)
 	steps, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)

@@ -39,6 +39,8 @@ type response struct {
 	outcome outcome
 	value   int64
 	version uint64
+	// fetched is set if the value is the one that a put or delete has replaced.
+	fetched bool
 }
 
 // A register has the highest version that any client was told. If `exact` is set, that is the version of the present value.
@@ -57,6 +59,9 @@ func (r register) apply(in request, out response) (bool, register) {
 	}
 	if in.conditional && in.expected != r.value {
 		return out.outcome != done, r
+	}
+	if out.fetched && out.value != r.value {
+		return false, r
 	}
 	written := register{value: in.value, version: r.version}
 	if in.kind == increment {

@@ -13,13 +13,16 @@ func TestTheModelTellsLegalHistoriesFromOthers(t *testing.T) {
 		out response
 	}
 	wrote := func(value int64, version uint64) call {
-		return call{request{kind: put, value: value}, response{done, 0, version}}
+		return call{request{kind: put, value: value}, response{outcome: done, version: version}}
 	}
 	read := func(value int64, version uint64) call {
-		return call{request{kind: get}, response{done, value, version}}
+		return call{request{kind: get}, response{outcome: done, value: value, version: version}}
 	}
 	created := func(value int64, result outcome) call {
 		return call{request{kind: put, value: value, conditional: true}, response{outcome: result}}
+	}
+	took := func(value int64) call {
+		return call{request{kind: remove}, response{outcome: done, value: value, fetched: true}}
 	}
 	deleted := call{request{kind: remove}, response{outcome: done}}
 	lostIncrement := call{request{kind: increment, value: 5}, response{outcome: unknown}}
@@ -32,6 +35,8 @@ func TestTheModelTellsLegalHistoriesFromOthers(t *testing.T) {
 		{"one winner", true, []call{created(1, done), created(2, refused), read(1, 7)}},
 		{"an unknown write lands late", true, []call{lostIncrement, read(0, 0), read(5, 1)}},
 		{"an unknown write never lands", true, []call{lostIncrement, read(0, 0)}},
+		{"a value is taken once", true, []call{wrote(1, 1), took(1), took(0)}},
+		{"a value is taken twice", false, []call{wrote(1, 1), took(1), took(1)}},
 		{"two winners", false, []call{created(1, done), created(2, done)}},
 		{"no winner", false, []call{created(1, refused)}},
 		{"a stale read", false, []call{wrote(1, 1), wrote(2, 2), read(1, 1)}},

@@ -45,14 +45,14 @@ type workload struct {
 	all, resting []*history
 }
 
-func (w *workload) start(nodes *cluster) {
+func (w *workload) start(nodes store) {
 	w.begin = time.Now()
 	// The pace applies to whole keys, so that the operations on one key always overlap.
 	pace := time.Tick(time.Second * operationsPerUse / time.Duration(w.rate))
 	for group := range keysAtOnce {
 		clients := make([]*client, clientsPerKey)
 		for i := range clients {
-			clients[i] = &client{cluster: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, uint64(group*clientsPerKey+i)))}
+			clients[i] = &client{store: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, uint64(group*clientsPerKey+i)))}
 		}
 		w.groups.Go(func() {
 			for !w.stopping.Load() {
@@ -64,10 +64,10 @@ func (w *workload) start(nodes *cluster) {
 }
 
 // stop ends with a read of every key. A key that cannot be read ends the program.
-func (w *workload) stop(nodes *cluster) []*history {
+func (w *workload) stop(nodes store) []*history {
 	w.stopping.Store(true)
 	w.groups.Wait()
-	reader := &client{cluster: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, math.MaxUint64))}
+	reader := &client{store: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, math.MaxUint64))}
 	for _, key := range w.all {
 		reader.key = key.name
 		for began := time.Now(); w.record(reader, key, request{kind: get}) != done; {
@@ -126,7 +126,7 @@ func (w *workload) readEarlierKey(reader *client) {
 
 func (w *workload) record(one *client, key *history, in request) outcome {
 	called := time.Since(w.begin)
-	out := one.perform(in)
+	out := one.store.perform(one, in)
 	operation := porcupine.Operation{Input: in, Output: out, Call: int64(called), Return: int64(time.Since(w.begin))}
 	switch out.outcome {
 	case noEffect:

@@ -2,9 +2,7 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Disturbance;
@@ -15,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -47,11 +44,11 @@ final class LinearizabilityIT {
 
     private final Random random = new Random(Trial.SEED);
     private Cluster cluster;
-    private DriverProcess clients;
+    private Porcupine clients;
 
     @Test
     void historiesAreLinearizableUnderFaultsUnlessTheBucketHasSiblings() throws Exception {
-        buildChecker();
+        Porcupine.build(folder, "");
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
         try (Cluster prepared =
                 Cluster.prepare(folder, ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied())) {
@@ -61,16 +58,10 @@ final class LinearizabilityIT {
             cluster.start();
 
             JsonObject verdict = verdictOn("linearizable", OPERATIONS == 0 ? this::eachFault : this::longRun);
-            assertThat(verdict.get("violated").getAsInt())
-                    .as("violated keys, such as%n%s", verdict.get("example").getAsString())
-                    .isZero();
-            assertThat(verdict.get("undecided").getAsInt())
-                    .as("keys whose check took too long")
-                    .isZero();
+            Porcupine.assertLinearizable(verdict);
             assertThat(verdict.get("unversioned").getAsInt())
                     .as("values without a version")
                     .isZero();
-            assertThat(verdict.getAsJsonObject("done").keySet()).containsOnly("get", "put", "delete", "increment");
             if (OPERATIONS > 0) {
                 assertThat(verdict.get("reused").getAsInt())
                         .as("keys that were used again")
@@ -88,35 +79,20 @@ final class LinearizabilityIT {
         void cause() throws Exception;
     }
 
-    private void buildChecker() throws IOException, InterruptedException {
-        assumeTrue(Programs.run(List.of("sh", "-c", "command -v go"), Map.of()).exitCode() == 0, "go is missing");
-        Sdk.succeed("""
-                cp '%s'/*.exe "$PROTOC"; chmod +x "$PROTOC"
-                cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build
-                """.formatted(System.getProperty("protoc")), folder, folder);
-    }
-
     private JsonObject verdictOn(String type, Faults faults) throws Exception {
         cluster.administer("bucket", "create", type, "--type", type);
-        String command = "checker/bin/linearizability -bucket %s -ca '%s' -token %s -seed %s -rate %s -rest %ss"
+        String options = "-bucket %s -ca '%s' -token %s -rate %s -rest %ss"
                 .formatted(
                         type,
                         cluster.operator().publicAuthority(),
                         cluster.operator().token(),
-                        Long.toUnsignedString(Trial.SEED),
                         RATE,
                         REST.toSeconds());
-        try (DriverProcess started = new DriverProcess(command, folder)) {
+        try (Porcupine started = new Porcupine(folder, options)) {
             clients = started;
             goOn("the start");
             faults.cause();
-            JsonObject check = new JsonObject();
-            check.addProperty("check", true);
-            JsonObject verdict = clients.perform(check);
-            JsonObject counts = verdict.deepCopy();
-            counts.remove("example");
-            System.out.println("LinearizabilityIT: " + type + ": " + counts);
-            return verdict;
+            return clients.verdict("LinearizabilityIT: " + type);
         }
     }
 
@@ -255,10 +231,8 @@ final class LinearizabilityIT {
 
     /** Also gives the clients the nodes that have joined. */
     private long answered() throws IOException {
-        JsonArray endpoints = new JsonArray();
-        cluster.nodes().forEach(node -> endpoints.add(node.clientAddress()));
-        JsonObject step = new JsonObject();
-        step.add("endpoints", endpoints);
-        return clients.perform(step).get("answered").getAsLong();
+        return clients.progress(
+                        cluster.nodes().stream().map(ClusterNode::clientAddress).toList())
+                .answered();
     }
 }

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real Redis clients use three nodes with TLS through two gateways: outside libraries and the Django example. The tests share the
- * cluster, so that with faults comes last. {@code -Dredis.full=true} runs all libraries.
+ * Real Redis clients use three nodes with TLS through two gateways: outside libraries, the Django example, and Porcupine's clients. The tests share the
+ * cluster, so those with faults come last. {@code -Dredis.full=true} runs all libraries, and causes Porcupine's faults ten times.
  */
 @ExtendWith(NodeLogs.class)
 @EnabledOnOs(OS.LINUX)
@@ -151,5 +151,20 @@ final class RedisClientsIT {
         cluster.node(3).pause(new Pauses(Duration.ofMillis(200), Duration.ofMillis(500)));
         visitors.visitWhile("it pauses again and again");
         cluster.node(3).heal();
+    }
+
+    @Order(3)
+    @Test
+    void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
+        Porcupine.build(folder, "--unchecked");
+        System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);
+        restartGateways(GatewayFaults.DEADLINE);
+        try (Porcupine clients = new Porcupine(folder, "-redis -rate 600")) {
+            GatewayFaults faults = new GatewayFaults(cluster, GATEWAYS, clients);
+            for (int round = 0; round < (FULL ? 10 : 1); round++) {
+                faults.causeEach();
+            }
+            Porcupine.assertLinearizable(clients.verdict("RedisClientsIT"));
+        }
     }
 }
