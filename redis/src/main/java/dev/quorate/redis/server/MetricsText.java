@@ -23,6 +23,10 @@ final class MetricsText {
         metrics.add("keys_waiting", "Keys that wait because the most steps are running.", steps.waitingKeys());
         metrics.add("conflicts_total", "Writes that another write of the key came before.", steps.conflicts());
         metrics.add(
+                "repeated_reads_total",
+                "Reads that were repeated because the cluster could not serve them.",
+                steps.repeatedReads());
+        metrics.add(
                 "request_bytes",
                 "Memory of unanswered commands.",
                 services.requests().usedBytes());

@@ -20,6 +20,8 @@ final class Step {
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    private static final long LONGEST_OUTAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final Steps steps;
     private final Loop loop;
     private final KeyQueue queue;
@@ -49,7 +51,19 @@ final class Step {
             return;
         }
         attemptStartNanos = loop.nanos();
-        loop.when(steps.store().read(queue.key(), timeLeft()), this::apply, this::refuseAll);
+        loop.when(steps.store().read(queue.key(), timeLeft()), this::apply, this::readFailed);
+    }
+
+    /** The SDK gives up after a few quick attempts. Django takes a failed read for a logout, so a short outage is better waited out. */
+    private void readFailed(Refusal refusal) {
+        long longestNanos = Math.min(LONGEST_OUTAGE_PAUSE_NANOS, steps.deadlineNanos() / LEAST_SHARE_OF_WRITE);
+        long pauseNanos = steps.random().nextLong(longestNanos / 2, longestNanos + 1);
+        if (refusal.kind() != Refusal.Kind.UNAVAILABLE || isLate(pauseNanos)) {
+            refuseAll(refusal);
+        } else {
+            steps.readIsRepeated();
+            loop.after(pauseNanos, this::attempt);
+        }
     }
 
     private void apply(Store.Snapshot snapshot) {

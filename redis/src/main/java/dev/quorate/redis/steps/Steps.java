@@ -37,6 +37,7 @@ public final class Steps {
     private int running;
     private long started;
     private long conflicts;
+    private long repeatedReads;
 
     /**
      * @param workers run scripts
@@ -95,6 +96,10 @@ public final class Steps {
         return conflicts;
     }
 
+    public long repeatedReads() {
+        return repeatedReads;
+    }
+
     /** Ends the unit if its connection is closed. */
     static boolean isWanted(Unit unit) {
         boolean gone = unit.caller().isGone();
@@ -117,6 +122,10 @@ public final class Steps {
 
     void conflicted() {
         conflicts++;
+    }
+
+    void readIsRepeated() {
+        repeatedReads++;
     }
 
     HeldValues values() {

@@ -116,6 +116,38 @@ class StepsTest {
         assertThat(replies.get(1)).isEqualTo("$7");
     }
 
+    private void refuseReads(Reason reason) {
+        store.network = new MemoryStore.Network() {
+            @Override
+            public <T> CompletableFuture<T> carry(boolean isWrite, DatabaseKey key, Supplier<T> effect) {
+                return CompletableFuture.failedFuture(QuorateException.of(reason, "why", false));
+            }
+        };
+    }
+
+    @Test
+    void anOutageThatEndsBeforeTheDeadlineFailsNoCommand() {
+        store.put("k", "1");
+        refuseReads(Reason.NOT_ENOUGH_REPLICAS_ALIVE);
+        List<Submitted> waiting = List.of(submit("GET k"), submit("INCR k"));
+        loop.runFor(DEADLINE.dividedBy(2));
+        store.network = MemoryStore.Network.DIRECT;
+
+        assertThat(repliesOf(waiting)).containsExactly("$1", ":2");
+        assertThat(steps.repeatedReads()).isPositive();
+    }
+
+    @Test
+    void aReadIsRepeatedWithPausesUntilTheDeadlineAndOnlyForATemporaryReason() {
+        refuseReads(Reason.RIGHT_MISSING);
+        assertThat(run("GET k").get(0)).startsWith("-NOPERM");
+        assertThat(store.reads).hasValue(1);
+
+        refuseReads(Reason.NOT_ENOUGH_REPLICAS_ALIVE);
+        assertThat(run("GET k").get(0)).isEqualTo("-TRYAGAIN why [NOT_ENOUGH_REPLICAS_ALIVE]");
+        assertThat(steps.repeatedReads()).isBetween(7L, 14L);
+    }
+
     @Test
     void aUnitWaitsAtMostOneDeadlineForItsStep() {
         HeldNetwork network = new HeldNetwork(false);
