@@ -1,21 +1,26 @@
 package dev.quorate.integration;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.Credential;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +50,10 @@ import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ScanResult;
 
-/** Two processes of {@code kvctl redis} at three real nodes. One test, since the cluster takes longer to start than these steps do. */
+/**
+ * Two processes of {@code kvctl redis} at three real nodes, one with a token and one with a client certificate. One test, since the cluster takes longer to
+ * start than these steps do.
+ */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RedisGatewayIT {
@@ -57,7 +66,7 @@ final class RedisGatewayIT {
     private Cluster cluster;
     private Authority authority;
 
-    private record Running(Process process, URI url, Path log) {}
+    private record Running(Process process, URI url, URI metrics, Path log) {}
 
     @AfterEach
     void stop() throws InterruptedException {
@@ -76,27 +85,38 @@ final class RedisGatewayIT {
         cluster.administer("bucket", "create", "prices", "--type", "linearizable");
         Files.writeString(folder.resolve("token"), succeeds("user add shop --write web --read prices --read default"));
         authority = Authority.read(cluster.operator().authority());
+        renewListeningCertificate();
         Files.writeString(
-                folder.resolve("gateway.pem"),
-                authority.issueNode(List.of("127.0.0.1"), Instant.now()).pem());
+                folder.resolve("shop.pem"),
+                authority.issueClient("shop", Instant.now(), Duration.ofDays(1)).pem());
+        await("all nodes know the user")
+                .atMost(PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .until(() ->
+                        cluster.nodes().stream().allMatch(node -> node.users().contains("shop")));
         Files.writeString(folder.resolve("passwords"), "former\n");
 
-        Running plain = start("plain", "--bucket web --bucket prices --independent-keys");
-        Running secure = start("secure", "--bucket web --password-file passwords --listen-certificate gateway.pem");
+        Running plain = start("plain", "--bucket web --bucket prices --independent-keys --token-file token");
+        Running secure = start(
+                "secure",
+                "--bucket web --certificate shop.pem --password-file passwords --listen-certificate gateway.pem");
         wrongBucketsAndKeysAreRefusedAtTheStart();
         try (Jedis redis = connect(plain)) {
             valuesAndExpiriesAreThoseOfTheBucket(redis);
             scansGiveEachKeyOnce(redis);
             refusalsNameTheirCause(redis);
             aRollingRestartGivesNoWrongCount(plain, secure);
-            secretsChangeWithoutARestart(redis, secure);
+            theTokenChangesWithoutARestart(redis, plain);
         }
+        thePasswordsChangeWithoutARestart(secure);
+        theCertificateChangesWithoutARestart(secure);
+        aStopAnswersTheCommandThatHasBegun(plain);
 
+        secure.process().destroy();
         for (Running gateway : List.of(plain, secure)) {
-            gateway.process().destroy();
             assertThat(gateway.process().waitFor()).isZero();
             assertThat(Files.readString(gateway.log()))
-                    .contains("replication.maxRecord", "default TTL", "reloaded the token")
+                    .contains("replication.maxRecord", "default TTL")
                     .endsWith(" stopped\n")
                     .doesNotContain("confidential", "qt_", "Exception");
         }
@@ -226,17 +246,20 @@ final class RedisGatewayIT {
         }
     }
 
-    private void secretsChangeWithoutARestart(Jedis redis, Running secure) throws IOException {
+    private void theTokenChangesWithoutARestart(Jedis redis, Running plain) throws IOException {
         String next = succeeds("user token shop");
         succeeds("user token shop --revoke 1");
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () -> assertThatThrownBy(() -> redis.get("count")).hasMessageStartingWith("NOPERM"));
         Files.writeString(folder.resolve("token"), next);
+        awaitLine(plain, "reloaded the token");
         await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(JedisDataException.class)
                 .until(() -> redis.exists("count"));
+    }
 
+    private void thePasswordsChangeWithoutARestart(Running secure) throws IOException {
         try (Jedis client = connect(secure)) {
             Files.writeString(folder.resolve("passwords"), "next\n");
             await().atMost(PATIENCE)
@@ -247,15 +270,67 @@ final class RedisGatewayIT {
                     .ignoreExceptionsInstanceOf(JedisDataException.class)
                     .until(() -> client.exists("count"));
             Files.writeString(folder.resolve("passwords"), "a\nb\nc\n");
-            await().atMost(PATIENCE).until(() -> Files.readString(secure.log()).contains("and has 3"));
+            awaitLine(secure, "and has 3");
             assertThat(client.auth("next")).isEqualTo("OK");
         }
+    }
+
+    private void theCertificateChangesWithoutARestart(Running secure) throws IOException {
+        try (Jedis earlier = new Jedis(() -> socket(secure.url(), true))) {
+            earlier.auth("next");
+            Certificate former = certificateOf(secure);
+            Files.writeString(folder.resolve("gateway.pem"), "no certificate");
+            awaitLine(secure, "cannot reload the certificate");
+            assertThat(certificateOf(secure)).isEqualTo(former);
+
+            Certificate next = renewListeningCertificate();
+            awaitLine(secure, "reloaded the certificate");
+            assertThat(certificateOf(secure)).isEqualTo(next).isNotEqualTo(former);
+            assertThat(earlier.ping()).isEqualTo("PONG");
+        }
+    }
+
+    private Certificate renewListeningCertificate() throws IOException {
+        Credential issued = authority.issueNode(List.of("127.0.0.1"), Instant.now());
+        Files.writeString(folder.resolve("gateway.pem"), issued.pem());
+        return issued.certificate();
+    }
+
+    private Certificate certificateOf(Running gateway) throws IOException {
+        try (SSLSocket socket = (SSLSocket) socket(gateway.url(), true)) {
+            return socket.getSession().getPeerCertificates()[0];
+        }
+    }
+
+    /** The nodes are paused, so the command cannot end before the signal has arrived. */
+    private void aStopAnswersTheCommandThatHasBegun(Running plain) throws Exception {
+        GatewayMetrics metrics = new GatewayMetrics(plain.metrics());
+        try (Socket socket = socket(plain.url(), false)) {
+            for (ClusterNode node : cluster.nodes()) {
+                node.pause();
+            }
+            socket.getOutputStream().write("*2\r\n$6\r\nEXISTS\r\n$5\r\ncount\r\n".getBytes(US_ASCII));
+            await().atMost(PATIENCE).until(() -> metrics.value("steps_running") == 1);
+            plain.process().destroy();
+            await().atMost(PATIENCE).until(() -> !metrics.isServing());
+            for (ClusterNode node : cluster.nodes()) {
+                node.resume();
+            }
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(US_ASCII)
+                    .isEqualTo(":1\r\n");
+        }
+    }
+
+    private static void awaitLine(Running gateway, String words) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Files.readString(gateway.log())).contains(words));
     }
 
     private Running start(String name, String options) throws IOException {
         List<String> command = new ArrayList<>(Programs.kvctl());
         command.addAll(List.of(
-                ("redis --listen 127.0.0.1:0 --deadline 30s --timeout 30s --token-file token -o json " + options)
+                ("redis --listen 127.0.0.1:0 --metrics 127.0.0.1:0 --deadline 30s --timeout 30s -o json " + options)
                         .split(" ")));
         command.addAll(List.of(
                 "-e",
@@ -271,12 +346,11 @@ final class RedisGatewayIT {
         processes.add(process);
         String line = process.inputReader().readLine();
         assertThat(line).as(Files.readString(log)).isNotNull();
+        JsonObject urls = JsonParser.parseString(line).getAsJsonObject();
         return new Running(
                 process,
-                URI.create(JsonParser.parseString(line)
-                        .getAsJsonObject()
-                        .get("url")
-                        .getAsString()),
+                URI.create(urls.get("url").getAsString()),
+                URI.create(urls.get("metrics").getAsString()),
                 log);
     }
 
