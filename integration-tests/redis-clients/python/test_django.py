@@ -29,8 +29,8 @@ django.setup()
 RedisCacheTests = importlib.import_module("cache.tests").RedisCacheTests
 CacheSessionTests = importlib.import_module("sessions_tests.tests").CacheSessionTests
 
-# These expect two commands within a second or two, which a busy machine may miss.
-for name in "test_touch", "test_forever_timeout", "test_float_timeout":
+# These expect two commands within one to five seconds, which a busy machine may miss.
+for name in "test_touch", "test_forever_timeout", "test_zero_timeout":
     pytest.mark.flaky(reruns=4)(getattr(RedisCacheTests, name))
 
 

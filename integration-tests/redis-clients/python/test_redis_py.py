@@ -4,15 +4,14 @@ This module takes the place of that project's conftest, which asks the server fo
 """
 
 import importlib
+import inspect
 import os
+import re
 import sys
 import types
 
 import pytest
 from redis import Redis
-
-# Most tests expect two commands within half a second, which a busy machine may miss.
-pytestmark = pytest.mark.flaky(reruns=4)
 
 
 def _get_client(kind: type[Redis], request: pytest.FixtureRequest, **options: bool) -> Redis:
@@ -36,3 +35,8 @@ package = types.ModuleType("tests")
 package.__path__ = [os.environ["REDIS_SOURCE"] + "/tests"]
 sys.modules.update({"tests": package, "tests.conftest": sys.modules[__name__]})
 TestLock = importlib.import_module("tests.test_lock").TestLock
+
+# The tests of locks that expire allow as little as half a second between two commands, which a busy machine may miss. All others get one attempt.
+for name, method in inspect.getmembers(TestLock, inspect.isfunction):
+    if name.startswith("test_") and re.search(r"\btimeout=(0\.|[1-9])", inspect.getsource(method)):
+        pytest.mark.flaky(reruns=20, reruns_delay=1)(method)

@@ -19,8 +19,10 @@ check() {
     need tclsh
     cp -r tests "$scratch"
     cd "$scratch"
-    # These loops prepare tests of HRANDFIELD with CONFIG, outside any test that could be skipped.
-    sed '/^    foreach {type contents} "/,/^    }/d' "$installed/tests/unit/type/hash.tcl" >tests/unit/type/hash.tcl
+    # These send refused commands outside any test that could be skipped: two loops prepare tests of HRANDFIELD with CONFIG, and two tests of HVALS
+    # compute their expected result with it.
+    sed -e '/^    foreach {type contents} "/,/^    }/d' -e '/^    test {HVALS /,/^    }/d' \
+        "$installed/tests/unit/type/hash.tcl" >tests/unit/type/hash.tcl
     sed -E '/^(#|$)/d' "$suite/skipped.txt" >skipped
     TERM=dumb tclsh tests/test_helper.tcl --host 127.0.0.1 --port "$REDIS_PORT" --singledb --ignore-encoding --ignore-digest --durable \
         --tags '-needs:debug -needs:repl' --skipfile skipped \
