@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log"
 	"net"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -45,14 +46,17 @@ type silence struct{}
 func (silence) Printf(context.Context, string, ...any) {}
 
 // use expects that later lists only add to the first.
-func (g *gateways) use(endpoints []string) error {
+func (g *gateways) use(urls []string) error {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	for _, address := range endpoints[len(g.all):] {
-		g.all = append(g.all, &gateway{Client: redis.NewClient(&redis.Options{
-			Addr: address, Protocol: 2 + len(g.all)%2, MaxRetries: -1, DialerRetries: 1,
-			ReadTimeout: replyTimeout, PoolSize: keysAtOnce * clientsPerKey,
-		})})
+	for _, url := range urls[len(g.all):] {
+		options, err := redis.ParseURL(url)
+		if err != nil {
+			return err
+		}
+		options.Protocol, options.MaxRetries, options.DialerRetries = 2+len(g.all)%2, -1, 1
+		options.ReadTimeout, options.PoolSize = replyTimeout, keysAtOnce*clientsPerKey
+		g.all = append(g.all, &gateway{Client: redis.NewClient(options)})
 	}
 	return nil
 }
@@ -119,7 +123,7 @@ func send(to *redis.Client, key string, in request, plain bool) (response, error
 	case in.kind == put && plain:
 		return response{outcome: done}, to.Set(ctx, key, in.value, 0).Err()
 	case in.kind == put:
-		return valueOf(to.GetSet(ctx, key, in.value), true)
+		return valueOf(to.SetArgs(ctx, key, in.value, redis.SetArgs{Get: true}), true)
 	case plain:
 		return response{outcome: done}, to.Del(ctx, key).Err()
 	default:
@@ -127,12 +131,16 @@ func send(to *redis.Client, key string, in request, plain bool) (response, error
 	}
 }
 
-func valueOf(reply *redis.StringCmd, fetched bool) (response, error) {
-	if err := reply.Err(); err != nil && !errors.Is(err, redis.Nil) {
+func valueOf(reply interface{ Result() (string, error) }, fetched bool) (response, error) {
+	text, err := reply.Result()
+	if errors.Is(err, redis.Nil) {
+		return response{outcome: done, fetched: fetched}, nil
+	}
+	if err != nil {
 		return response{}, err
 	}
-	value, err := reply.Int64()
-	if err != nil && !errors.Is(err, redis.Nil) {
+	value, err := strconv.ParseInt(text, 10, 64)
+	if err != nil {
 		log.Fatalf("a read gave a value that no client has written: %v", err)
 	}
 	return response{outcome: done, value: value, fetched: fetched}, nil

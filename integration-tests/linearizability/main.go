@@ -28,8 +28,9 @@ func main() {
 	var load workload
 	authority := flag.String("ca", "", "the file with the cluster's authority")
 	token := flag.String("token", "", "the token of a user who may write the bucket")
-	throughGateways := flag.Bool("redis", false, "the endpoints are gateways for Redis clients; -ca, -token and -bucket are theirs")
+	throughGateways := flag.Bool("redis", false, "the endpoints are URLs of gateways for Redis clients, which need no -ca, -token or -bucket")
 	flag.StringVar(&load.bucket, "bucket", "", "the bucket")
+	flag.StringVar(&load.prefix, "prefix", "key-", "begins all keys, which must not exist yet")
 	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
 	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
 	flag.DurationVar(&load.rest, "rest", 18*time.Minute, "after this time, by which its tombstone may be collected, a key is used once more")

@@ -32,6 +32,7 @@ type history struct {
 // A workload has groups of clients. Each group contends for one key, and then goes on to the next.
 type workload struct {
 	bucket string
+	prefix string
 	seed   uint64
 	rate   int
 	rest   time.Duration
@@ -87,7 +88,7 @@ func (w *workload) nextKey() *history {
 		w.resting, key.reused = w.resting[1:], true
 		return key
 	}
-	key := &history{name: fmt.Sprint("key-", len(w.all))}
+	key := &history{name: fmt.Sprint(w.prefix, len(w.all))}
 	w.all = append(w.all, key)
 	return key
 }

@@ -1,7 +1,9 @@
 package dev.quorate.integration;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,9 @@ final class GatewayFaults {
 
     void causeEach() throws Exception {
         goOn("all run");
+        awaitThat(
+                "each gateway loses a key to the other",
+                () -> gateways.stream().allMatch(gateway -> gateway.metrics().value("conflicts_total") > 0));
         pauseGateway(any(gateways));
         cutOffGateway(any(gateways));
         pauseNode(any(cluster.nodes()));
@@ -51,21 +56,26 @@ final class GatewayFaults {
     private void cutOffGateway(ProxiedGateway gateway) throws Exception {
         long before = failures(gateway);
         gateway.cutOff();
-        awaitThat("the gateway finds no node", () -> failures(gateway) > before);
+        awaitThat("commands fail at the gateway", () -> failures(gateway) > before);
+        assertThat(gateway.read("absent"))
+                .as("a read at a gateway that is cut off")
+                .startsWith("TRYAGAIN");
         // Each key waits for the deadline of its clients at this gateway.
         goOn("a gateway is cut off from the nodes", OPERATIONS_PER_FAULT / 8);
         gateway.heal();
+        awaitThat("the gateway reads again", () -> gateway.read("absent").equals("null"));
         goOn("it reaches them again");
     }
 
-    private static long failures(ProxiedGateway gateway) throws IOException {
-        Map<String, Long> refusals = gateway.refusals();
+    private static long failures(ProxiedGateway gateway) {
+        Map<String, Long> refusals = gateway.metrics().refusals();
         return refusals.get("unavailable") + refusals.get("outcome_unknown");
     }
 
     private void pauseNode(ClusterNode node) throws Exception {
         node.pause();
         goOn(node.id() + " is paused");
+        awaitMissed(node);
         node.resume();
         cluster.awaitReady();
     }
@@ -77,8 +87,19 @@ final class GatewayFaults {
                 .toList();
         cluster.links().cut(List.of(node.number()), others);
         goOn(node.id() + " is cut off from its peers");
+        awaitMissed(node);
         cluster.links().heal();
         cluster.awaitReady();
+    }
+
+    /** Shows that the fault has hit, and lets the clients go on beyond its detection. */
+    private void awaitMissed(ClusterNode node) throws IOException {
+        ClusterNode other = cluster.node(node.number() % cluster.nodes().size() + 1);
+        await(other.id() + " misses " + node.id())
+                .atMost(PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .until(() -> other.unreachableBecause(node.id()).isPresent());
+        goOn(other.id() + " has noticed it", OPERATIONS_PER_FAULT / 2);
     }
 
     private void kill(ProxiedGateway gateway, ClusterNode node) throws Exception {
@@ -111,6 +132,6 @@ final class GatewayFaults {
     }
 
     private Porcupine.Progress progress() throws IOException {
-        return clients.progress(gateways.stream().map(ProxiedGateway::address).toList());
+        return clients.progress(gateways.stream().map(ProxiedGateway::url).toList());
     }
 }

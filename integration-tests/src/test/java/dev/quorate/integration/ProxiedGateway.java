@@ -9,25 +9,25 @@ import dev.quorate.cli.faults.FaultProxy;
 import dev.quorate.cli.faults.Link;
 import dev.quorate.core.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * A process of {@code kvctl redis} that can be cut off from the nodes. All clients learn the same addresses from the ring, so the nodes must publish theirs
  * as {@code localhost}. This process resolves that name to a loopback address of its own, at which a proxy has the nodes' ports.
  */
 final class ProxiedGateway implements AutoCloseable {
-    private static final Pattern REFUSALS = Pattern.compile("refusals_total\\{kind=\"(\\w+)\"} (\\d+)");
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final Direction TO_NODES = new Direction(0, 1);
 
     private final int port = FreePorts.next();
@@ -75,7 +75,11 @@ final class ProxiedGateway implements AutoCloseable {
     }
 
     String url() {
-        return "redis://" + address() + "/0";
+        return url(0);
+    }
+
+    String url(int database) {
+        return "redis://" + address() + "/" + database;
     }
 
     /** Does not wait. */
@@ -92,10 +96,9 @@ final class ProxiedGateway implements AutoCloseable {
 
     void awaitServing() {
         await("the gateway serves")
-                .atMost(Duration.ofMinutes(5))
+                .atMost(PATIENCE)
                 .failFast(() -> assertThat(process.isAlive()).as(log()).isTrue())
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> fetch("/servingz").startsWith("serving"));
+                .until(metrics()::isServing);
     }
 
     void kill() {
@@ -117,22 +120,29 @@ final class ProxiedGateway implements AutoCloseable {
         proxy.heal();
     }
 
-    /** By kind, since the process has started. */
-    Map<String, Long> refusals() throws IOException {
-        return REFUSALS.matcher(fetch("/metrics"))
-                .results()
-                .collect(Collectors.toMap(found -> found.group(1), found -> Long.valueOf(found.group(2))));
+    GatewayMetrics metrics() {
+        return new GatewayMetrics(URI.create("http://127.0.0.1:" + metricsPort));
+    }
+
+    /** The gateway's own reply to a GET, which may be an error. */
+    String read(String key) {
+        try (Jedis redis = new Jedis(this::connect)) {
+            return String.valueOf(redis.get(key));
+        } catch (JedisDataException refused) {
+            return refused.getMessage();
+        }
+    }
+
+    private Socket connect() {
+        try {
+            return new Socket("127.0.0.1", port);
+        } catch (IOException refused) {
+            throw new UncheckedIOException(refused);
+        }
     }
 
     String log() throws IOException {
         return Files.exists(log) ? Files.readString(log) : "";
-    }
-
-    private String fetch(String path) throws IOException {
-        try (InputStream body =
-                URI.create("http://127.0.0.1:" + metricsPort + path).toURL().openStream()) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 
     @Override

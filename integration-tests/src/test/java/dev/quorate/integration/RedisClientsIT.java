@@ -1,6 +1,7 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauses;
@@ -47,6 +48,7 @@ final class RedisClientsIT {
     private static Cluster cluster;
     private static ProxiedGateway independent;
     private static ProxiedGateway single;
+    private static boolean checkerIsBuilt;
 
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -56,7 +58,7 @@ final class RedisClientsIT {
                 .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
                 .withStorage(
                         Path.of("data"),
-                        "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, reserve: 16MiB, reservePercent: 0}");
+                        "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, logQueue: 4MiB, reserve: 16MiB, reservePercent: 0}");
         cluster = Cluster.prepare(folder.resolve("cluster"), plan);
         ProxiedGateway.publishAsLocalhost(cluster);
         cluster.start();
@@ -117,8 +119,8 @@ final class RedisClientsIT {
     }
 
     /** Clients try CLIENT MAINT_NOTIFICATIONS when they connect, and do without it. */
-    private static Map<String, Long> hiddenRefusals(ProxiedGateway gateway) throws IOException {
-        Map<String, Long> refusals = new TreeMap<>(gateway.refusals());
+    private static Map<String, Long> hiddenRefusals(ProxiedGateway gateway) {
+        Map<String, Long> refusals = new TreeMap<>(gateway.metrics().refusals());
         assertThat(refusals.remove("unsupported")).isNotNull();
         return refusals;
     }
@@ -131,7 +133,7 @@ final class RedisClientsIT {
                 Visitors visitors = new Visitors(room.awaitAddress())) {
             try {
                 visitThroughFaults(visitors);
-                System.out.println("RedisClientsIT: " + visitors.stop());
+                System.out.println("RedisClientsIT: " + visitors.summary());
             } catch (Exception | AssertionError failure) {
                 throw new AssertionError(failure + "\nThe log of the application:\n" + room.log(), failure);
             }
@@ -139,24 +141,50 @@ final class RedisClientsIT {
     }
 
     private static void visitThroughFaults(Visitors visitors) throws Exception {
-        visitors.visitWhile("all nodes run");
-        cluster.node(2).kill();
-        visitors.visitWhile("a node is down");
-        cluster.node(2).start();
-        cluster.awaitReady();
+        visitors.visitWhile("all nodes run", () -> {});
+        visitors.visitWhile("a node is killed", cluster.node(2)::kill);
+        visitors.visitWhile("it starts again", () -> {
+            cluster.node(2).start();
+            cluster.awaitReady();
+        });
 
-        cluster.node(3).disturb(DiskFault.STALLED);
-        visitors.visitWhile("another has a stalled disk");
-        cluster.node(3).heal();
-        cluster.node(3).pause(new Pauses(Duration.ofMillis(200), Duration.ofMillis(500)));
-        visitors.visitWhile("it pauses again and again");
-        cluster.node(3).heal();
+        ClusterNode limping = cluster.node(3);
+        visitors.visitWhile("another has a stalled disk", () -> limping.disturb(DiskFault.STALLED));
+        visitors.visitWhile("it pauses again and again", () -> {
+            limping.heal();
+            limping.pause(new Pauses(Duration.ofMillis(200), Duration.ofMillis(500)));
+        });
     }
 
+    /** The control for the next test: a key has two values if the gateways give it different buckets. */
     @Order(3)
     @Test
+    void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
+        buildChecker();
+        List<String> urls = List.of(independent.url(1), single.url(0));
+        try (Porcupine clients = new Porcupine(folder, "-redis -rate 600 -prefix apart-")) {
+            await("answers")
+                    .atMost(Duration.ofMinutes(5))
+                    .until(() -> clients.progress(urls).answered() >= 400);
+            assertThat(clients.verdict("RedisClientsIT, with two buckets")
+                            .get("violated")
+                            .getAsInt())
+                    .as("violated keys")
+                    .isPositive();
+        }
+    }
+
+    private static void buildChecker() throws IOException, InterruptedException {
+        if (!checkerIsBuilt) {
+            Porcupine.build(folder, "--unchecked");
+            checkerIsBuilt = true;
+        }
+    }
+
+    @Order(4)
+    @Test
     void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
-        Porcupine.build(folder, "--unchecked");
+        buildChecker();
         System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);
         restartGateways(GatewayFaults.DEADLINE);
         try (Porcupine clients = new Porcupine(folder, "-redis -rate 600")) {

@@ -18,17 +18,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Users of the {@link WaitingRoom}, who visit it side by side until they are stopped. Each logs in and draws a ticket, and every second one logs out. A page
+ * Users of the {@link WaitingRoom}, who visit it side by side, in phases. Each logs in and draws a ticket, and every second one logs out. A page
  * that fails is asked for again, as a user would, but no page may be wrong about who is logged in.
  */
 final class Visitors implements AutoCloseable {
     private static final int AT_ONCE = 4;
     private static final int VISITS_PER_PHASE = 20;
+    private static final int MOST_VISITS_DURING_CHANGE = 24;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     /** Django accepts any secret that the cookie and the header agree on. */
     private static final String CSRF_SECRET = "x".repeat(32);
@@ -42,45 +44,54 @@ final class Visitors implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
     private final List<Future<Void>> running = new ArrayList<>();
     private final AtomicInteger begun = new AtomicInteger();
+    private final AtomicInteger ended = new AtomicInteger();
+    private final Semaphore admitted = new Semaphore(0);
     private final AtomicInteger failedPages = new AtomicInteger();
     private final Map<String, String> namesByCookie = new ConcurrentHashMap<>();
     private final Set<String> endedCookies = ConcurrentHashMap.newKeySet();
     private final Set<String> tickets = ConcurrentHashMap.newKeySet();
-    private volatile boolean stopping;
 
     Visitors(URI site) {
         this.site = site;
         for (int i = 0; i < AT_ONCE; i++) {
             running.add(threads.submit(() -> {
-                while (!stopping) {
+                while (true) {
+                    admitted.acquire();
                     visit(begun.incrementAndGet());
+                    ended.incrementAndGet();
                 }
-                return null;
             }));
         }
     }
 
-    /** Waits for some visits, and then tries every cookie that there has been. */
-    void visitWhile(String phase) throws IOException, InterruptedException, ExecutionException {
-        int wanted = begun.get() + VISITS_PER_PHASE;
+    interface Change {
+        void make() throws IOException, InterruptedException;
+    }
+
+    /** Makes the change in the midst of visits, waits for some more, and then tries every cookie that there has been. */
+    void visitWhile(String phase, Change change) throws IOException, InterruptedException, ExecutionException {
+        int before = ended.get();
+        admitted.release(MOST_VISITS_DURING_CHANGE);
+        awaitEnded(before + 1, phase);
+        change.make();
+        int left = admitted.drainPermits();
+        admitted.release(VISITS_PER_PHASE);
+        awaitEnded(before + MOST_VISITS_DURING_CHANGE - left + VISITS_PER_PHASE, phase);
+        checkAllCookies();
+    }
+
+    private void awaitEnded(int visits, String phase) throws InterruptedException, ExecutionException {
         await("visits while " + phase)
                 .atMost(PATIENCE)
-                .until(() -> begun.get() >= wanted || running.stream().anyMatch(Future::isDone));
+                .until(() -> ended.get() >= visits || running.stream().anyMatch(Future::isDone));
         for (Future<Void> thread : running) {
             if (thread.isDone()) {
                 thread.get();
             }
         }
-        checkAllCookies();
     }
 
-    /** Returns a summary. */
-    String stop() throws IOException, InterruptedException, ExecutionException {
-        stopping = true;
-        for (Future<Void> thread : running) {
-            thread.get();
-        }
-        checkAllCookies();
+    String summary() {
         return "%d users stayed, %d logged out, %d tickets, %d pages repeated"
                 .formatted(namesByCookie.size(), endedCookies.size(), tickets.size(), failedPages.get());
     }
@@ -155,7 +166,6 @@ final class Visitors implements AutoCloseable {
 
     @Override
     public void close() {
-        stopping = true;
         threads.shutdownNow();
     }
 }
