@@ -3,6 +3,7 @@
 tools=$PWD/target/tools
 PATH=$tools/usr/bin:$tools/kubectl/bin:$PATH:/usr/sbin:/sbin:$PWD/benchmarks/target/peers/bin
 jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
+valkey_version=$(<benchmarks/valkey-version)
 
 # Prints the Debian packages of the tools that are missing.
 missing_packages() {
@@ -12,6 +13,7 @@ missing_packages() {
     has ip || echo iproute2
     has mkfs.ext4 || echo e2fsprogs
     has mkfs.btrfs || echo btrfs-progs
+    [ -e /usr/share/i18n/locales/de_DE ] || echo locales
     pkg-config --exists grpc++ 2>/dev/null || echo libgrpc++-dev
     local tool
     for tool in chromium curl g++ git haproxy npm openssl pkg-config; do
@@ -30,6 +32,19 @@ has_kubectl() {
 
 has_redis() {
     has redis-server || has valkey-server
+}
+
+# The gateway's replies are compared with those of this program, and they differ between versions. The Redis of Debian 12 also lacks WAITAOF, which the
+# benchmark needs.
+has_valkey() {
+    [[ $(valkey-server --version 2>/dev/null) == *" v=$valkey_version "* ]]
+}
+
+# Only the server is linked, since its folder also has an openssl.
+install_valkey() {
+    micromamba create -q -y -p "$tools/valkey" --override-channels -c conda-forge "valkey-server==$valkey_version" &&
+        mkdir -p "$tools/usr/bin" && ln -sf ../../valkey/bin/valkey-server "$tools/usr/bin/"
+    hash -r
 }
 
 apt_get() {
@@ -59,13 +74,15 @@ need_tools() {
     if ! has_kubectl && has micromamba; then
         micromamba create -q -y -p "$tools/kubectl" -c conda-forge kubernetes-client
     fi
-    # The Redis of Debian 12 has no WAITAOF, which the comparison needs.
-    ! has micromamba || benchmarks/fetch valkey etcd
+    if ! has_valkey && has micromamba; then
+        install_valkey
+    fi
+    ! has micromamba || benchmarks/fetch etcd
     local missing
     missing=$(
         missing_packages
         has promtool || echo promtool
-        has_redis || echo redis-server
+        has_valkey || echo "valkey-server $valkey_version"
         has_kubectl || echo 'kubectl 1.24 or newer'
     )
     [ -n "$missing" ] || return 0
