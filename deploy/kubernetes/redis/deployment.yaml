@@ -59,10 +59,10 @@ spec:
             preStop:
               exec:
                 command: [sleep, "5"]
-          # The heap has 512 MiB. Buffers and scripts are outside it.
+          # The heap has 512 MiB. Buffers are outside it, and so are up to four scripts, each of which can briefly take 350 MiB before it is stopped.
           resources:
             requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 2Gi}
+            limits: {memory: 3Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -71,6 +71,7 @@ spec:
           volumeMounts:
             # Without subPath, so that the gateway sees a changed secret.
             - {name: secrets, mountPath: /etc/quorate/redis, readOnly: true}
+            # Lua's native library is unpacked here, so the volume must allow programs.
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: secrets
