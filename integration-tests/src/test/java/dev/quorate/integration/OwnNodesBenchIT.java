@@ -136,6 +136,7 @@ final class OwnNodesBenchIT {
     void compareMeasuresEveryAimOfTheGateway() throws Exception {
         String report = compare(
                 "--gateway --key-count 200 --in-flight 8 --rounds 2 --warm-up 7s --duration 300ms --timeout 30s");
+        System.out.println(report);
 
         assertThat(report.lines().filter(line -> line.matches(".*, (met|missed)\\|")))
                 .hasSize(4);
