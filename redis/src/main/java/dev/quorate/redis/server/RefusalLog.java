@@ -4,20 +4,31 @@ import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.steps.Loop;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Counts refusals, and logs each kind at most once a minute: the first at once, and those that follow as a sum. Confined to the loop. */
+/**
+ * Counts refusals, and logs each kind at most once a minute: the first at once, and those that follow as a sum for each subject, so that a frequent refusal
+ * hides no rare one. Confined to the loop.
+ */
 final class RefusalLog {
     private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int LONGEST_SUBJECT = 200;
+    private static final int MOST_SUBJECTS = 10;
+
+    /** Current clients try this at each connect, and do without it. A warning or an alert about it would never end. */
+    private static final String HARMLESS = "CLIENT MAINT_NOTIFICATIONS";
 
     private static final class Tally {
         long total;
         long logged;
         boolean isQuiet;
-        String subject = "";
+
+        /** Of the refusals that are not logged yet, how many had each subject. */
+        final Map<String, Long> subjects = new LinkedHashMap<>();
     }
 
     private final Loop loop;
@@ -31,9 +42,13 @@ final class RefusalLog {
 
     /** Returns its reply. */
     Reply record(Refusal refusal) {
+        if (refusal.subject().equals(HARMLESS)) {
+            return refusal.reply();
+        }
         Tally tally = tallyOf(refusal.kind());
         tally.total++;
-        tally.subject = refusal.subject();
+        boolean fits = tally.subjects.size() < MOST_SUBJECTS || tally.subjects.containsKey(refusal.subject());
+        tally.subjects.merge(fits ? refusal.subject() : "others", 1L, Long::sum);
         if (!tally.isQuiet) {
             report(refusal.kind(), tally);
         }
@@ -54,9 +69,17 @@ final class RefusalLog {
         tally.isQuiet = count > 0;
         if (count > 0) {
             log.accept("warning: " + count + (count == 1 ? " request" : " requests") + " failed because "
-                    + kind.meaning() + "; the latest: " + printable(tally.subject));
+                    + kind.meaning() + ": " + listed(tally.subjects));
+            tally.subjects.clear();
             loop.after(INTERVAL_NANOS, () -> report(kind, tally));
         }
+    }
+
+    private static String listed(Map<String, Long> subjects) {
+        return subjects.entrySet().stream()
+                .map(subject ->
+                        printable(subject.getKey()) + (subjects.size() == 1 ? "" : " (" + subject.getValue() + ")"))
+                .collect(Collectors.joining(", "));
     }
 
     /** A client must not be able to begin a line of its own, or to send escapes to a terminal. */

@@ -157,7 +157,7 @@ class GatewayTest {
 
         assertThat(client.replies(5)).allMatch(reply -> reply.startsWith("-ERR"));
         assertThat(client.reply()).isEqualTo("+PONG");
-        assertThat(gateway.log).singleElement().asString().endsWith("the latest: no name of a command");
+        assertThat(gateway.log).isNotEmpty().allMatch(line -> line.endsWith(": no name of a command"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.quorate.redis.commands.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RefusalLogTest {
@@ -27,10 +28,45 @@ class RefusalLogTest {
 
         assertThat(lines)
                 .containsExactly(
-                        "warning: 1 request failed because the gateway does not serve the command; the latest: LPUSH",
-                        "warning: 1 request failed because a node's disk is full; the latest: STORAGE_FULL",
-                        "warning: 2 requests failed because the gateway does not serve the command; the latest: WATCH",
-                        "warning: 1 request failed because the gateway does not serve the command; the latest: a????b");
+                        "warning: 1 request failed because the gateway does not serve the command: LPUSH",
+                        "warning: 1 request failed because a node's disk is full: STORAGE_FULL",
+                        "warning: 2 requests failed because the gateway does not serve the command: SADD (1), WATCH (1)",
+                        "warning: 1 request failed because the gateway does not serve the command: a????b");
         assertThat(log.total(Refusal.Kind.UNSUPPORTED)).isEqualTo(4);
+    }
+
+    @Test
+    void aFrequentRefusalDoesNotHideARareOne() {
+        List.of("CONFIG", "CONFIG", "RENAME", "CONFIG").forEach(this::refuse);
+        loop.runFor(Duration.ofSeconds(61));
+
+        assertThat(lines).last().asString().startsWith("warning: 3 requests").endsWith(": CONFIG (2), RENAME (1)");
+    }
+
+    @Test
+    void aLineNamesTenSubjectsAndCountsTheOthers() {
+        IntStream.range(0, 1000).forEach(n -> refuse("C" + n));
+        refuse("C1");
+        loop.runFor(Duration.ofSeconds(61));
+
+        assertThat(lines).last().asString().contains(": C1 (2), C2 (1), ").endsWith(", C10 (1), others (989)");
+    }
+
+    @Test
+    void whatClientsTryAtEachConnectIsRefusedWithoutAWarningOrACount() {
+        try (VirtualGateway gateway = new VirtualGateway()) {
+            VirtualClient client = gateway.client();
+            client.send("client maint_notifications on moving-endpoint-type none", "RENAME a b");
+            gateway.pass(61);
+
+            assertThat(client.replies(2).get(0)).startsWith("-ERR unknown subcommand 'maint_notifications'");
+            assertThat(gateway.log).singleElement().asString().endsWith(": RENAME");
+            assertThat(gateway.services.refusals().total(Refusal.Kind.UNSUPPORTED))
+                    .isOne();
+        }
+    }
+
+    private void refuse(String command) {
+        log.record(new Refusal(Refusal.Kind.UNSUPPORTED, command, ""));
     }
 }
