@@ -138,8 +138,10 @@ public final class KeyState {
         if (hash().size() == 1) {
             return delete();
         }
+        int after = hashBytes - ValueFormat.fieldBytes(name, former);
+        requireRoom(after);
         ownFields().remove(name);
-        hashBytes -= ValueFormat.fieldBytes(name, former);
+        hashBytes = after;
         changed = true;
         return true;
     }
@@ -166,16 +168,24 @@ public final class KeyState {
                     "the key would expire in " + TimeUnit.MILLISECONDS.toSeconds(millis - nowMillis)
                             + " seconds, more than the limit of " + LONGEST_LIFE_DAYS + " days");
         }
+        requireRoom(valueBytes());
         expiryMillis = millis;
         changed = true;
     }
 
     /** @return whether the key had an expiry */
     boolean persist() {
-        boolean had = expiryMillis != NEVER;
+        if (expiryMillis == NEVER) {
+            return false;
+        }
+        requireRoom(valueBytes());
         expiryMillis = NEVER;
-        changed |= had;
-        return had;
+        changed = true;
+        return true;
+    }
+
+    private int valueBytes() {
+        return stored == null ? hashBytes : stored.length();
     }
 
     private Map<Bytes, Bytes> ownFields() {
@@ -196,6 +206,7 @@ public final class KeyState {
         }
     }
 
+    /** Every change writes the whole value, which may be from a time or a node with a higher limit. */
     private void requireRoom(int valueBytes) {
         if (keyBytes + valueBytes > recordLimitBytes) {
             throw new Refusal(

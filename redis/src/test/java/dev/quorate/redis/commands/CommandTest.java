@@ -120,4 +120,21 @@ class CommandTest {
             assertThat(refusal.subject()).isEqualTo(logged);
         });
     }
+
+    /** The nodes would refuse the write each time, and the step would repeat it until its deadline. */
+    @ParameterizedTest
+    @CsvSource({"EXPIRE k 9", "PERSIST k", "HDEL k a"})
+    void aValueAboveALoweredLimitCanOnlyBeReadReplacedOrDeleted(String command) {
+        run("HSET k a 1 b 2 c 3");
+        key = new KeyState(1, key.stored(), NOW + 5000, NOW, 20);
+
+        assertThatThrownBy(() -> run(command)).hasMessageContaining("more than the limit of 20");
+        assertThat(run("HLEN k")).isEqualTo(":3");
+        assertThatThrownBy(() -> run(command)).hasMessageContaining("more than the limit of 20");
+        KeyState oversized = key;
+        for (String allowed : List.of("DEL k", "EXPIRE k 0", "SET k v EX 9")) {
+            key = oversized;
+            assertThat(run(allowed)).isIn(":1", "+OK");
+        }
+    }
 }
