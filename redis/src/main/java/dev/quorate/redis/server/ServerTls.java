@@ -3,6 +3,7 @@ package dev.quorate.redis.server;
 import dev.quorate.certificates.Credential;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.security.GeneralSecurityException;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -24,7 +25,9 @@ public final class ServerTls {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-        return new SslHandler(engine);
+        SslHandler handler = new SslHandler(engine);
+        handler.setHandshakeTimeout(Patience.SECONDS, TimeUnit.SECONDS);
+        return handler;
     }
 
     private static SSLContext contextOf(Credential credential) {

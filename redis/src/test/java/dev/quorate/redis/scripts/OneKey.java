@@ -27,7 +27,7 @@ final class OneKey implements AutoCloseable {
     private KeyState state = new KeyState(1, null, KeyState.NEVER, NOW_MILLIS, KeyState.LARGEST_RECORD_BYTES);
 
     OneKey() {
-        this(() -> new Watchdog(() -> 0, line -> {}));
+        this(UntimedLua::watchdog);
     }
 
     OneKey(Supplier<Watchdog> watchdog) {

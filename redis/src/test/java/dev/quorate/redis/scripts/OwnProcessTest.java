@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What depends on a whole process: its end, its heap, its locale and its temporary folder. */
 class OwnProcessTest {
     private static final String FILL_CACHE = "fill the cache";
+    private static final String BACKTRACKING = "return ('a'):rep(200):find(('a*'):rep(30) .. 'b')";
 
     @TempDir
     private Path folder;
@@ -23,7 +24,7 @@ class OwnProcessTest {
 
     /** Prints the reply of one script. */
     public static void main(String[] arguments) {
-        try (OneKey key = new OneKey(Watchdog::ofCallingThread)) {
+        try (OneKey key = arguments[0].equals(BACKTRACKING) ? new OneKey(Watchdog::ofCallingThread) : new OneKey()) {
             for (int n = 0; arguments[0].equals(FILL_CACHE) && n < 1000; n++) {
                 key.call("SCRIPT", "LOAD", "return " + n + " ".repeat(65_000));
             }
@@ -36,9 +37,8 @@ class OwnProcessTest {
     @Test
     @Tag("full")
     void aPatternThatBacktracksEndsTheProcess() throws Exception {
-        String script = "return ('a'):rep(200):find(('a*'):rep(30) .. 'b')";
-
-        assertThat(run(script, 1)).contains("the script " + ScriptsTest.digest(script) + " has computed for 5 seconds");
+        assertThat(run(BACKTRACKING, 1))
+                .contains("the script " + ScriptsTest.digest(BACKTRACKING) + " has computed for 5 seconds");
     }
 
     @Test

@@ -190,7 +190,7 @@ class ScriptLimitsTest {
     @Test
     void theDigestOfALargeStringTakesNoHeap() {
         Script script = Script.of(Bytes.latin1("return redis.sha1hex(('x'):rep(2^22))"));
-        try (Interpreter lua = new LuaInterpreter(() -> new Watchdog(() -> 0, line -> {}))) {
+        try (Interpreter lua = UntimedLua.open()) {
             assertThat(Allocations.bytesOf(() -> lua.run(script, List.of(), List.of(), request -> Reply.NIL)))
                     .isLessThan(MIB);
         }

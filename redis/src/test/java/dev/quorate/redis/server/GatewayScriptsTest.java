@@ -46,8 +46,11 @@ class GatewayScriptsTest {
 
         List<String> replies = client.replies(8);
         assertThat(replies.get(1)).endsWith("nothing was written");
+        // The memory that a refusal names depends on what its worker has run before.
+        assertThat(replies.get(6).replaceAll("\\d+", ""))
+                .isEqualTo(replies.get(1).replaceAll("\\d+", ""));
         assertThat(replies)
-                .containsExactly(":1", replies.get(1), ":2", "+OK", "+QUEUED", "+QUEUED", replies.get(1), "$2");
+                .containsExactly(":1", replies.get(1), ":2", "+OK", "+QUEUED", "+QUEUED", replies.get(6), "$2");
     }
 
     @Test

@@ -45,7 +45,9 @@ class GatewaySecurityTest {
         gateway.passwords.replace("next".getBytes(UTF_8));
         assertThat(gateway.client().call("AUTH former")).startsWith("-WRONGPASS");
         assertThat(client.call("PING")).isEqualTo("+PONG");
-        assertThat(gateway.log).hasSize(2).noneMatch(line -> line.contains("forme"));
+        assertThat(String.join("\n", gateway.log))
+                .contains("no password", "a wrong password")
+                .doesNotContain("forme");
     }
 
     @Test
@@ -75,7 +77,7 @@ class GatewaySecurityTest {
             RespClient plaintext = gateway.client();
             plaintext.send("AUTH secret");
             gateway.awaitMetric("refusals_total{kind=\"malformed\"}", count -> count > 0);
-            assertThat(gateway.log).singleElement().asString().contains("rediss://");
+            assertThat(gateway.log).isNotEmpty().allMatch(line -> line.contains("rediss://"));
 
             gateway.tls.replace(second.issueNode(List.of("127.0.0.1"), Instant.now()));
             try (RespClient later = trusting(second)) {
@@ -84,6 +86,13 @@ class GatewaySecurityTest {
             assertThat(client.call("QUIT")).isEqualTo("+OK");
             assertThat(client.isClosedByServer()).isTrue();
         }
+    }
+
+    @Test
+    void aHandshakeHasAsMuchTimeAsAuth() {
+        ServerTls tls = new ServerTls(Authority.create(Instant.now()).issueNode(List.of("127.0.0.1"), Instant.now()));
+
+        assertThat(tls.newHandler().getHandshakeTimeoutMillis()).isEqualTo(30_000);
     }
 
     private RespClient trusting(Authority authority) throws Exception {

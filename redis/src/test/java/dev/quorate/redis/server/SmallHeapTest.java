@@ -47,6 +47,8 @@ class SmallHeapTest {
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-XX:+DisplayVMOutputToStderr",
+                        // A warning of the JVM would otherwise come before the ports.
+                        "-Xlog:disable",
                         "-cp",
                         System.getProperty("java.class.path"),
                         getClass().getName())

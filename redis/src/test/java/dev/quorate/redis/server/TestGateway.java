@@ -7,10 +7,12 @@ import dev.quorate.redis.HeldNetwork;
 import dev.quorate.redis.MemoryStore;
 import dev.quorate.redis.RespClient;
 import dev.quorate.redis.scripts.Interpreter;
+import dev.quorate.redis.scripts.UntimedLua;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,8 @@ final class TestGateway implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
+    private static final int HTTP_ATTEMPTS = 3;
+
     final MemoryStore store = new MemoryStore(System::currentTimeMillis);
     final List<String> log = new CopyOnWriteArrayList<>();
 
@@ -31,7 +35,7 @@ final class TestGateway implements AutoCloseable {
     Passwords passwords;
     ServerTls tls;
     Capacity capacity = Capacity.ofHeap(512 << 20);
-    Supplier<Interpreter> interpreters = Interpreter::open;
+    Supplier<Interpreter> interpreters = UntimedLua::open;
 
     private final List<RespClient> clients = new ArrayList<>();
     private Gateway gateway;
@@ -82,7 +86,22 @@ final class TestGateway implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** The gateway closes such a connection after ten seconds, so a stall of either side can cost the answer. */
     private static String http(int port, String path) throws IOException {
+        for (int attempt = 1; attempt < HTTP_ATTEMPTS; attempt++) {
+            try {
+                String answer = httpOnce(port, path);
+                if (!answer.isEmpty()) {
+                    return answer;
+                }
+            } catch (SocketException reset) {
+                System.out.println("asking for " + path + " again after " + reset);
+            }
+        }
+        return httpOnce(port, path);
+    }
+
+    private static String httpOnce(int port, String path) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\nHost: gateway\r\n\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
