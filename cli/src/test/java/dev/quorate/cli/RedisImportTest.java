@@ -161,6 +161,22 @@ final class RedisImportTest {
     }
 
     @Test
+    void aBucketThatTheGatewayRefusesGetsNoHashes() {
+        addLinearizable("web");
+        node.buckets.compute(
+                "web",
+                (same, bucket) -> bucket.toBuilder()
+                        .setSeparator(ByteString.copyFromUtf8(":"))
+                        .build());
+        redis.hset("profile:7", "name", "alice");
+
+        Run run = kvctl(PASSWORD, "redis://127.0.0.1:" + port + " --bucket web");
+
+        assertThat(run.out()).as("%s", run).contains("0 rows imported", "1 key of the type hash");
+        assertThat(run.err()).contains("a linearizable bucket without a separator");
+    }
+
+    @Test
     void hashesAreImportedWithoutTheRightToAskForTheirMemory() {
         addLinearizable("web");
         redis.hset("profile", "name", "alice");

@@ -199,7 +199,9 @@ public final class ImportCommand extends KvctlCommand {
             this.writers = writers;
             this.clock = cluster.clock();
             Topology.Bucket target = cluster.bucket(bucket == null ? "default" : bucket);
-            this.suitsGateway = target != null && TypeName.of(target.getType()) == TypeName.linearizable;
+            this.suitsGateway = target != null
+                    && TypeName.of(target.getType()) == TypeName.linearizable
+                    && target.getSeparator().isEmpty();
         }
 
         @Override

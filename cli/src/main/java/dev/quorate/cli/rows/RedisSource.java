@@ -20,6 +20,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -186,7 +187,7 @@ public final class RedisSource {
         // "none" is the type of a key that has ended since the scan.
         if (!type.equals("none") && otherTypes.merge(type, 1L, Long::sum) <= NAMED_PER_TYPE) {
             String why = type.equals("hash")
-                    ? "only a linearizable bucket takes hashes, for 'kvctl redis'"
+                    ? "only a linearizable bucket without a separator takes hashes, for 'kvctl redis'"
                     : "it is neither a string nor a hash";
             sink.warn(origin, "the " + type + " " + new Key(key) + " is not imported, because " + why);
         }
@@ -222,8 +223,9 @@ public final class RedisSource {
         }
     }
 
+    /** Redis counts to the last millisecond in which a key exists, and a bucket takes the first in which it does not. */
     static @Nullable Instant expiry(Instant now, long ttlMillis) {
-        return ttlMillis == NO_TTL ? null : now.plusMillis(ttlMillis);
+        return ttlMillis == NO_TTL ? null : now.truncatedTo(ChronoUnit.MILLIS).plusMillis(ttlMillis + 1);
     }
 
     private void reject(ByteString key, String cause, RowSink sink) {
