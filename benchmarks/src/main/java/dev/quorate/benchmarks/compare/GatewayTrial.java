@@ -67,8 +67,10 @@ final class GatewayTrial implements AutoCloseable {
         }
         addSides();
         progress.accept("warming up");
+        Duration share = warmUp.dividedBy(sides.size() + 1);
+        measure(writesThroughOtherGateways(), 0, share);
         for (Side side : sides) {
-            measure(side, 0, warmUp.dividedBy(sides.size()));
+            measure(side, 0, share);
         }
         GatewayResult result = new GatewayResult();
         new Turns(0, rounds, progress)
@@ -104,6 +106,13 @@ final class GatewayTrial implements AutoCloseable {
                 new Side(Case.LIMITER, connect(one, limiter(one.get(0))), Mix.onlyPuts()),
                 new Side(Case.ONE_GATEWAY, connect(one, increment), Mix.onlyPuts()),
                 new Side(Case.FOUR_GATEWAYS, connect(gateways.addresses(), increment), Mix.onlyPuts())));
+    }
+
+    /** Only for the warm-up. The one busy key takes so few steps that these gateways would still be compiling their code when they are measured. */
+    private Side writesThroughOtherGateways() {
+        byte[] value = LoadOptions.value(size.valueBytes);
+        Target others = connect(gateways.addresses().subList(1, GATEWAYS), JedisTarget.Put.set(key -> value));
+        return new Side(Case.SET, others, Mix.onlyPuts());
     }
 
     private JedisTarget.Put limiter(InetSocketAddress gateway) {
