@@ -88,7 +88,7 @@ final class LocalGateway {
                 VARIABLES,
                 folder.gatewayLog(),
                 started -> new CompanionFile(options, root, started).write(folder, folder.gateway()));
-        awaitServing(process, url(port), logBegin, patience);
+        awaitServing(process, url(port), logBegin, patience, former == null);
         return url(port);
     }
 
@@ -113,21 +113,29 @@ final class LocalGateway {
         return command;
     }
 
-    /** The gateway prints its URL on a line of its own when it serves. An open port could be another program's. */
-    private void awaitServing(ProcessIdentity process, String url, long logBegin, Duration patience)
+    /**
+     * The gateway prints its URL on a line of its own when it serves. An open port could be another program's.
+     *
+     * @param isFirst whether the cluster had no gateway. It then has none after a failure, or every later {@code dev up} would fail too
+     */
+    private void awaitServing(ProcessIdentity process, String url, long logBegin, Duration patience, boolean isFirst)
             throws IOException, InterruptedException {
         boolean inTime =
                 DetachedProcess.await(() -> !process.alive() || logged(logBegin).contains(url), patience);
         if (!inTime || !process.alive()) {
             // Otherwise the next 'dev up' would take it for one that serves.
             stop(folder);
+            if (isFirst) {
+                Files.delete(folder.gateway());
+            }
             throw new CommandFailure(
                     inTime ? ExitCode.FAILURE : ExitCode.DEADLINE,
                     "the nodes run, but the gateway " + (inTime ? "ended before it was ready" : "was not ready in time")
                             + ". The end of its log " + folder.gatewayLog() + ":\n"
                             + NodeLogs.tail(folder.gatewayLog(), logBegin),
                     (inTime ? "fix what the log names" : "allow more time with --wait")
-                            + ", then run 'kvctl dev up' again");
+                            + ", then run 'kvctl dev up --redis' again"
+                            + (isFirst ? "" : "; for a cluster without a gateway, delete " + folder.gateway()));
         }
         logged(logBegin).stream()
                 .filter(line -> line.contains("warning: "))

@@ -1,0 +1,55 @@
+package dev.quorate.cli.dev;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.CompanionFile;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every {@code dev up} starts the gateway that the folder records, so one that cannot start must not trap the cluster. */
+class LocalGatewayTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @TempDir
+    private Path temporary;
+
+    @Test
+    void aFirstGatewayThatFailsIsForgotten() throws IOException {
+        ClusterFolder folder = new ClusterFolder(temporary);
+
+        CommandFailure failure = failToStart(folder);
+
+        assertThat(failure.text()).contains("wrong type of bucket");
+        assertThat(failure.nextStep()).contains("kvctl dev up --redis");
+        assertThat(folder.gateway()).doesNotExist();
+    }
+
+    @Test
+    void aKnownGatewayThatFailsStaysAndTheErrorSaysHowToDropIt() throws IOException {
+        ClusterFolder folder = new ClusterFolder(temporary);
+        new CompanionFile(List.of(), temporary.toString(), null).write(folder, folder.gateway());
+
+        assertThat(failToStart(folder).nextStep()).contains("delete " + folder.gateway());
+        assertThat(folder.gateway()).exists();
+    }
+
+    private CommandFailure failToStart(ClusterFolder folder) throws IOException {
+        Path launcher = Files.writeString(temporary.resolve("kvctl"), "#!/bin/sh\necho wrong type of bucket\nexit 2\n");
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+        ClusterFile cluster = new ClusterFile("id", 1, List.of(), Optional.empty());
+        return catchThrowableOfType(
+                CommandFailure.class,
+                () -> new LocalGateway(folder, launcher, line -> {}).start(cluster, PATIENCE, PATIENCE));
+    }
+}
