@@ -36,7 +36,7 @@ package.__path__ = [os.environ["REDIS_SOURCE"] + "/tests"]
 sys.modules.update({"tests": package, "tests.conftest": sys.modules[__name__]})
 TestLock = importlib.import_module("tests.test_lock").TestLock
 
-# The tests of locks that expire allow as little as half a second between two commands, which a busy machine may miss. All others get one attempt.
+# The tests of locks that expire allow as little as half a second between two commands, which a busy machine may miss.
 for name, method in inspect.getmembers(TestLock, inspect.isfunction):
     if name.startswith("test_") and re.search(r"\btimeout=(0\.|[1-9])", inspect.getsource(method)):
         pytest.mark.flaky(reruns=20, reruns_delay=1)(method)

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(NodeLogs.class)
 @EnabledOnOs(OS.LINUX)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 70, unit = TimeUnit.MINUTES)
 final class RedisClientsIT {
     private static final boolean FULL = Boolean.getBoolean("redis.full");
     /** No command may fail because the machine is busy. */
@@ -163,9 +163,14 @@ final class RedisClientsIT {
         buildChecker();
         List<String> urls = List.of(independent.url(1), single.url(0));
         try (Porcupine clients = new Porcupine(folder, "-redis -rate 600 -prefix apart-")) {
-            await("answers")
-                    .atMost(Duration.ofMinutes(5))
-                    .until(() -> clients.progress(urls).answered() >= 400);
+            for (ProxiedGateway gateway : GATEWAYS) {
+                long steps = gateway.metrics().value("steps_total") + 100;
+                long answered = clients.progress(urls).answered() + 200;
+                await("answers of each gateway")
+                        .atMost(Duration.ofMinutes(5))
+                        .until(() -> gateway.metrics().value("steps_total") >= steps
+                                && clients.progress(urls).answered() >= answered);
+            }
             assertThat(clients.verdict("RedisClientsIT, with two buckets")
                             .get("violated")
                             .getAsInt())

@@ -50,7 +50,8 @@ enum RedisLibrary {
     private static final int MISSING = 75;
 
     private static final Pattern OFFLINE = Pattern.compile("ENOTFOUND|EAI_AGAIN|no such host|NewConnectionError");
-    private static final Duration PATIENCE = Duration.ofMinutes(20);
+    /** Redis's own tests send over 50,000 commands, one at a time. */
+    private static final Duration PATIENCE = Duration.ofMinutes(Boolean.getBoolean("redis.full") ? 60 : 20);
 
     final String title;
     final String test;

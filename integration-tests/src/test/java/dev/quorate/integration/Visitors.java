@@ -153,13 +153,20 @@ final class Visitors implements AutoCloseable {
         }
         long giveUpAtNanos = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
-            HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() < 500) {
-                return answer;
+            Object failure;
+            try {
+                HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                if (answer.statusCode() < 500) {
+                    return answer;
+                }
+                failure = answer;
+            } catch (IOException closed) {
+                // Gunicorn closes a connection whose request comes late.
+                failure = closed;
             }
             failedPages.incrementAndGet();
             assertThat(giveUpAtNanos - System.nanoTime())
-                    .as("time left for %s", answer)
+                    .as("time left for %s", failure)
                     .isPositive();
         }
     }
