@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -109,20 +108,13 @@ final class RedisClientsIT {
     @MethodSource("libraries")
     void aLibraryWorksWithTheGatewayThatTheManualNames(RedisLibrary library) throws Exception {
         ProxiedGateway gateway = library.keys == RedisLibrary.Keys.INDEPENDENT ? independent : single;
-        Map<String, Long> before = hiddenRefusals(gateway);
+        Map<String, Long> before = gateway.metrics().refusals();
 
         System.out.println(library.passAgainst(gateway.url()));
 
-        assertThat(hiddenRefusals(gateway))
+        assertThat(gateway.metrics().refusals())
                 .as("refusals that the library has swallowed")
                 .isEqualTo(before);
-    }
-
-    /** Clients try CLIENT MAINT_NOTIFICATIONS when they connect, and do without it. */
-    private static Map<String, Long> hiddenRefusals(ProxiedGateway gateway) {
-        Map<String, Long> refusals = new TreeMap<>(gateway.metrics().refusals());
-        assertThat(refusals.remove("unsupported")).isNotNull();
-        return refusals;
     }
 
     @Order(2)
