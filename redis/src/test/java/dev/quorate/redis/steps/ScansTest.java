@@ -22,14 +22,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ScansTest {
+    private static final Duration DEADLINE = Duration.ofSeconds(2);
+
     private final VirtualLoop loop = new VirtualLoop();
     private final MemoryStore store = new MemoryStore(loop::wallMillis);
-    private final Steps steps = new Steps(store, loop, loop, new SplittableRandom(1), Duration.ofSeconds(2), 64 << 20);
+    private final Steps steps = new Steps(store, loop, loop, new SplittableRandom(1), DEADLINE, 64 << 20);
     private final Scans scans = new Scans(store, steps, loop, loop);
 
     private String run(Job job) {
         Submitted submitted = new Submitted(job, reply -> {});
-        loop.runFor(Duration.ofSeconds(1));
+        loop.runFor(DEADLINE);
         return submitted.reply();
     }
 
