@@ -58,7 +58,8 @@ final class RedisImportTest {
 
     @BeforeEach
     void start() throws Exception {
-        Optional<String> program = installed("redis-server").or(() -> installed("valkey-server"));
+        // Valkey first, since the fields of hashes cannot expire in the Redis of Debian 12.
+        Optional<String> program = installed("valkey-server").or(() -> installed("redis-server"));
         assumeTrue(
                 program.isPresent() && installed("openssl").isPresent(),
                 "needs openssl, and redis-server or valkey-server");
