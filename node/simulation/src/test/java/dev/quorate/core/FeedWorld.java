@@ -14,6 +14,7 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
@@ -25,6 +26,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
@@ -186,6 +188,21 @@ final class FeedWorld {
         cluster.commit(edit -> edit.floor(version));
         cluster.allAdoptTheRing();
         pass(4);
+    }
+
+    /** These nodes remove the key's record, as at the end of a collection. */
+    void collectAt(CoreNode... nodes) {
+        for (CoreNode node : nodes) {
+            LocalReplica replica = replica(node);
+            replica.records().read(new Key(1, Bytes.utf8(KEY)), hash(KEY), lookup -> {
+                long digest = replica.tree()
+                        .digest(hash(KEY), ((Lookup.Found) lookup).record().object());
+                PeerRequest request = new PeerRequest.Collect(List.of(new KeyDigest(hash(KEY), digest)));
+                node.core().router().onPeerRequest(d.id, request, TIMEOUT, reply -> {});
+            });
+            cluster.deliver();
+            assertThat(node.count("tombstones_collected_total")).isOne();
+        }
     }
 
     CompletableFuture<Result<ChangesAnswer>> ask(Duration wait) {

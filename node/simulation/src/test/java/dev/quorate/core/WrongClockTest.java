@@ -18,6 +18,7 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.ClockMistake;
@@ -320,6 +321,26 @@ class WrongClockTest {
     @Test
     void theRepairOfAFeedSurvivesACrash() {
         assertThat(copyAfterAnEarlyExpiry(new FeedWorld(), true)).isEmpty();
+    }
+
+    @Test
+    void cursorsExpireIfAValueWasCollectedByAWrongTimeBeforeItsExpiryWasLogged() {
+        FeedWorld world = new FeedWorld();
+        agree(world.cluster);
+        world.storeFor(60, world.a, world.b, world.c);
+        assertThat(world.catchUp()).isEqualTo("1");
+        world.cluster.nodes().forEach(node -> node.storage.refuse(Storage.Pressure.OVERLOADED));
+        setAll(world.cluster, YEAR);
+        world.pass(3);
+        world.cluster.nodes().forEach(node -> node.storage.refuse(null));
+
+        world.collectAt(world.a, world.b, world.c);
+        world.cluster.nodes().forEach(CoreNode::kill);
+        setAll(world.cluster, Duration.ZERO);
+        world.cluster.nodes().forEach(CoreNode::start);
+        world.pass(5);
+
+        assertThat(world.refusal()).isEqualTo(Failure.Kind.CURSOR_EXPIRED);
     }
 
     @Test

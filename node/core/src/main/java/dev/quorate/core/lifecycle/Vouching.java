@@ -123,6 +123,7 @@ final class Vouching {
         if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) != null) {
             return false;
         }
+        local.changes().beforeRemovalOf(held);
         // A removal that a crash undoes is made again.
         var unused = local.records().erase(hash, held);
         return true;

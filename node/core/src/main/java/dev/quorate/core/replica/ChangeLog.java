@@ -179,6 +179,16 @@ public final class ChangeLog {
         var unused = local.records().commit(hash, held, dated, batch);
     }
 
+    /**
+     * Stores the time by which a record counts as long ended. If that time is wrong, the expiry may not have been logged yet, and never will be. The stored
+     * time lets this process or the next one notice that, and make the cursors expire (clocks.md Z5).
+     */
+    public void beforeRemovalOf(StoredRecord record) {
+        if (feedOf(record).isOn() && node.time().isKnown()) {
+            coverFeeds(new WriteBatch());
+        }
+    }
+
     private void logChange(WriteBatch batch, KeyHash hash, StoredRecord record, int nowSeconds) {
         // A reader that does not know this log begins at a time, so an entry must not stand for much later changes.
         if (Math.abs(nowSeconds - loggedKeysSinceSeconds) > lifetimes.marginSeconds() / 10) {
@@ -210,6 +220,11 @@ public final class ChangeLog {
         loggedKeys.clear();
         WriteBatch batch = new WriteBatch();
         local.clockMark().coverIn(batch);
+        coverFeeds(batch);
+    }
+
+    /** Commits the batch with the feeds' present time, unless the stored one is close enough to show a step back. */
+    private void coverFeeds(WriteBatch batch) {
         local.clockMark().advanceFeeds(lifetimes.nowSeconds());
         local.clockMark().coverFeedsIn(batch, longestStandstillSeconds());
         if (!batch.changes().isEmpty()) {
