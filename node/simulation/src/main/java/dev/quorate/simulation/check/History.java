@@ -476,6 +476,14 @@ public final class History {
         return add(key, client, true, r, invoked, returned, last, values);
     }
 
+    /** A read returned only as many siblings as an answer can carry, so it proves nothing about the others. */
+    public synchronized Answer partialRead(
+            String key, String client, long invoked, long returned, List<String> values) {
+        Answer answer = siblings(key, client, invoked, returned, values);
+        answer.partial = true;
+        return answer;
+    }
+
     /** An acknowledged write returned the siblings that its coordinator held then. */
     public synchronized Answer siblings(String key, String client, long invoked, long returned, List<String> values) {
         return add(key, client, false, 0, invoked, returned, false, values);

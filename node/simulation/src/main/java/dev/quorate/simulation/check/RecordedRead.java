@@ -63,15 +63,13 @@ public final class RecordedRead {
             owners -= cluster.removedAmong(report.acknowledged());
         }
         Answer answer = received.partial()
-                // The answer does not contain all siblings, and its context must not cover the others.
-                ? checks.history().siblings(name, client, invoked, now, values)
+                ? checks.history().partialRead(name, client, invoked, now, values)
                 : checks.history().read(name, client, owners, invoked, now, occasion == Occasion.LAST, values);
         if (r == LOCAL_QUORUM) {
             String datacenter = checks.witness(cluster).localQuorumAnswered(key, node, report);
             answer.localQuorumIn = report.strict() && cluster.ring().stayedInItsDatacenters(key) ? datacenter : "";
         }
         answer.cluster = cluster.number();
-        answer.partial = received.partial();
         answer.settled = occasion == Occasion.SETTLED && !received.partial();
         answer.covered = checks.dots().covered(key, checks.dots().open(key, received.contextToken()));
         if (received.partial()) {

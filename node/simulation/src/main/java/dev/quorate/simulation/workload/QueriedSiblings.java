@@ -48,7 +48,7 @@ final class QueriedSiblings implements QueriedKey {
     public void act(SimCluster cluster) {
         long begunNanos = stage.world().now();
         stage.calls().get(cluster, bucket.name(), name, null, answer -> {
-            History.Seen seen = read(begunNanos, answer.siblings());
+            History.Seen seen = read(begunNanos, answer.siblings(), answer.partial());
             if (random.chance(0.8)) {
                 write(cluster, answer.contextToken(), seen);
             }
@@ -57,18 +57,23 @@ final class QueriedSiblings implements QueriedKey {
 
     @Override
     public void covered(PageCall call, @Nullable ScannedKey shown) {
-        History.Seen seen = read(call.begunNanos(), shown == null ? List.of() : shown.siblings());
+        History.Seen seen = shown == null
+                ? read(call.begunNanos(), List.of(), false)
+                : read(call.begunNanos(), shown.siblings(), shown.partial());
         if (shown != null && !call.atRest() && random.chance(0.15)) {
             write(call.cluster(), shown.contextToken(), seen);
         }
     }
 
-    private History.Seen read(long begunNanos, List<Sibling> siblings) {
+    private History.Seen read(long begunNanos, List<Sibling> siblings, boolean partial) {
         List<String> values =
                 siblings.stream().map(sibling -> sibling.value().utf8()).toList();
         int owners = stage.keepsWrites() ? MAJORITY : 0;
-        return history.read(name, "client", owners, begunNanos, stage.world().now(), false, values)
-                .seen();
+        long nowNanos = stage.world().now();
+        History.Answer answer = partial
+                ? history.partialRead(name, "client", begunNanos, nowNanos, values)
+                : history.read(name, "client", owners, begunNanos, nowNanos, false, values);
+        return answer.seen();
     }
 
     private void write(SimCluster cluster, Bytes context, History.Seen seen) {
