@@ -60,6 +60,9 @@ public final class Settling {
         clusters.forEach(cluster -> world.runUntil(cluster.network().lastArrivalNanos()));
         world.pass(REST_NANOS);
         clusters.forEach(this::completeChanges);
+        // Nodes that have all moved find each other only with an operator's help, so their fault has lasted until then.
+        clusters.forEach(cluster ->
+                world.runUntil(Math.max(world.now(), cluster.network().lastHelpNanos() + REST_NANOS)));
     }
 
     /** Waits until all replicas are equal, without requests of clients. */
