@@ -23,12 +23,6 @@ final class CommandsPageTest {
                 + MARK
                 + CommandsPage.of(KvctlModel.allCommands())
                 + CommandsPage.of(new CommandLine(new Kvnode()));
-        if (Boolean.getBoolean("docs.write")) {
-            Files.writeString(PAGE, current);
-        }
-        assertThat(PAGE)
-                .as("run this test with -Ddocs.write=true")
-                .usingCharset("UTF-8")
-                .hasContent(current);
+        GeneratedPage.assertCurrent(PAGE, current);
     }
 }

@@ -31,13 +31,7 @@ final class RedisPageTest {
         assertThat(page).contains(MARK);
         int begin = page.indexOf(MARK) + MARK.length();
         String current = page.substring(0, begin) + commands() + page.substring(page.indexOf("\n\n", begin));
-        if (Boolean.getBoolean("docs.write")) {
-            Files.writeString(PAGE, current);
-        }
-        assertThat(PAGE)
-                .as("run this test with -Ddocs.write=true")
-                .usingCharset("UTF-8")
-                .hasContent(current);
+        GeneratedPage.assertCurrent(PAGE, current);
     }
 
     private static String commands() {
