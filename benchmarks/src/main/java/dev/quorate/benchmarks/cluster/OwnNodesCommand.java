@@ -180,6 +180,17 @@ public abstract class OwnNodesCommand extends KvctlCommand {
         return PipelineTarget.plain(cluster.access(), options().timeout(), value, missingIsFailure);
     }
 
+    protected final boolean hasOption(String name) {
+        return spec().commandLine().getParseResult().hasMatchedOption(name);
+    }
+
+    /** Refuses options that would have no effect beside the first one. */
+    protected final void refuseBeside(String option, String... others) {
+        for (String each : others) {
+            CommandFailure.require(!hasOption(option) || !hasOption(each), each + " cannot be combined with " + option);
+        }
+    }
+
     /** Checks an option that asks for groups, before any node starts. */
     protected final void requireGroups(String option, long least, long given) {
         CommandFailure.require(

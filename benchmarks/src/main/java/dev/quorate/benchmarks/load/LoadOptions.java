@@ -81,6 +81,11 @@ public final class LoadOptions {
         require(bytes >= least && bytes <= LARGEST_BY_DEFAULT, range + ": key and value together are at most 10 KiB");
     }
 
+    /** A comparison takes a median in every second, which needs several operations. */
+    public static void checkComparedRate(double rate) {
+        require(rate >= 10 && rate <= HIGHEST_RATE, "--rate must be 10 to 10 million operations a second");
+    }
+
     public static void checkInFlight(int users) {
         require(users >= 1 && users <= MOST_IN_FLIGHT, "--in-flight must be 1 to " + MOST_IN_FLIGHT);
     }
@@ -118,9 +123,7 @@ public final class LoadOptions {
     }
 
     public Load load(Target target, Mix mix, KeyDistribution.Chooser keys) {
-        return rate == null
-                ? Loads.closed(target, inFlight, mix, keys, seed)
-                : new OpenLoop(target, Work.random(mix, keys, seed), rate);
+        return Loads.paced(target, rate == null ? 0 : rate, inFlight, mix, keys, seed);
     }
 
     public JsonObject json() {

@@ -37,6 +37,13 @@ public final class Loads {
                         .toList());
     }
 
+    /** An open loop with this many operations a second, or for the rate 0 a closed loop with these users. */
+    public static Load paced(Target target, double rate, int users, Mix mix, KeyDistribution.Chooser keys, long seed) {
+        return rate == 0
+                ? closed(target, users, mix, keys, seed)
+                : new OpenLoop(target, Work.random(mix, keys, seed), rate);
+    }
+
     /** A closed loop that uses all keys equally often. */
     public static ClosedLoop uniform(Target target, int users, Mix mix, long keys) {
         return closed(target, users, mix, KeyDistribution.uniform.over(keys), 1);

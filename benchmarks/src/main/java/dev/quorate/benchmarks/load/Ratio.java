@@ -22,8 +22,7 @@ public record Ratio(double mean, double error) {
     }
 
     /** Divides the figure of each turn by that of the same turn of the other side. A figure of 0 counts as 1, which keeps the mean finite. */
-    public static Ratio byTurns(
-            List<Measurement> turns, List<Measurement> others, ToDoubleFunction<Measurement> figure) {
+    public static <T> Ratio byTurns(List<T> turns, List<T> others, ToDoubleFunction<T> figure) {
         return of(IntStream.range(0, turns.size())
                 .mapToObj(turn -> Math.max(1, figure.applyAsDouble(turns.get(turn)))
                         / Math.max(1, figure.applyAsDouble(others.get(turn))))

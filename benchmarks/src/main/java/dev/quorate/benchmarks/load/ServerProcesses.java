@@ -2,8 +2,11 @@ package dev.quorate.benchmarks.load;
 
 import dev.quorate.cli.local.ProcStat;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Processor time and memory of all servers under test together; they must run on this machine. A process that was killed during the measurement
@@ -26,6 +29,28 @@ public record ServerProcesses(List<Long> pids) {
 
     public long cpuMicros() {
         return sum(pid -> ProcStat.of(pid).cpuTicks()) * TimeUnit.SECONDS.toMicros(1) / ProcStat.TICKS_PER_SECOND;
+    }
+
+    /** The part of {@link #cpuMicros} that a JVM's compilers used. It falls when a JVM with many cores ends an idle compiler thread. */
+    public long compilerCpuMicros() {
+        return sum(ServerProcesses::compilerNanos) / 1000;
+    }
+
+    private static long compilerNanos(long pid) throws IOException {
+        long nanos = 0;
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            for (Path thread : threads.toList()) {
+                try {
+                    if (Files.readString(thread.resolve("comm")).contains("Compiler")) {
+                        String times = Files.readString(thread.resolve("schedstat"));
+                        nanos += Long.parseLong(times.substring(0, times.indexOf(' ')));
+                    }
+                } catch (IOException ended) {
+                    continue;
+                }
+            }
+        }
+        return nanos;
     }
 
     /**

@@ -18,7 +18,13 @@ import java.util.function.Consumer;
  * @param rounds those whose results are kept
  * @param progress gets a line at the start of each round
  */
-public record Turns(int warmUpRounds, int rounds, Consumer<String> progress) {
+public record Turns(int warmUpRounds, int rounds, Consumer<String> progress, Extension extension) {
+    /** Decides on each round beyond the usual ones, when all results before it have been kept. */
+    @FunctionalInterface
+    public interface Extension {
+        boolean needs(int round, int usualRounds);
+    }
+
     /** Measures one side once. */
     @FunctionalInterface
     public interface Turn<S, R> {
@@ -33,6 +39,10 @@ public record Turns(int warmUpRounds, int rounds, Consumer<String> progress) {
         }
     }
 
+    public Turns(int warmUpRounds, int rounds, Consumer<String> progress) {
+        this(warmUpRounds, rounds, progress, (round, usualRounds) -> false);
+    }
+
     /** Gives every side one turn in each round, and passes the results after the warm-up to {@code keep}. */
     public <S, R> void take(List<S> sides, Turn<S, R> turn, BiConsumer<S, R> keep) throws InterruptedException {
         takeInGroups(List.of(sides), turn, keep);
@@ -45,8 +55,11 @@ public record Turns(int warmUpRounds, int rounds, Consumer<String> progress) {
     public <S, R> void takeInGroups(List<List<S>> groups, Turn<S, R> turn, BiConsumer<S, R> keep)
             throws InterruptedException {
         Random random = new Random(1);
-        for (int round = 1 - warmUpRounds; round <= rounds; round++) {
-            progress.accept(round < 1 ? "warming up" : "round " + round + "/" + rounds);
+        for (int round = 1 - warmUpRounds; round <= rounds || extension.needs(round, rounds); round++) {
+            progress.accept(
+                    round < 1
+                            ? "warming up"
+                            : "round " + round + (round <= rounds ? "/" + rounds : ", for the margin"));
             for (List<S> group : groups) {
                 for (S side : order(group, round, random)) {
                     R result = turn.take(side, round);

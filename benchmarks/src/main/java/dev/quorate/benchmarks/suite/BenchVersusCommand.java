@@ -1,38 +1,37 @@
 package dev.quorate.benchmarks.suite;
 
-import static dev.quorate.benchmarks.report.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.ClusterShape;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.load.KeyDistribution;
 import dev.quorate.benchmarks.load.LoadOptions;
-import dev.quorate.benchmarks.load.Measurement;
-import dev.quorate.benchmarks.load.Ratio;
-import dev.quorate.benchmarks.load.Turns;
-import dev.quorate.benchmarks.report.Spread;
+import dev.quorate.benchmarks.load.Margin;
+import dev.quorate.benchmarks.load.Mix;
+import dev.quorate.benchmarks.load.PipelineTarget;
+import dev.quorate.benchmarks.load.WriteCall;
+import dev.quorate.benchmarks.suite.SuiteCase.Subject;
+import dev.quorate.benchmarks.suite.VersusResult.Row;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.TypeName;
+import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The cases of the suite on the nodes of two builds. They take turns several times a second, because the speed of a shared machine changes by more
+ * The cases of the suite, or chosen ones, on the nodes of two builds. They take short turns, because the speed of a shared machine changes by more
  * within a minute than most commits change it.
  */
 @Command(
@@ -43,16 +42,26 @@ import picocli.CommandLine.Parameters;
             "Both get their load from the clients of this build: 100 B, 64 in flight. The margin is two standard errors"
                     + " of the rounds. Two processes of one build differ by a few percent too, so use several --starts.",
             "",
+            "With --rate, --reads, --in-flight, --type, --keys or --key-count, only three nodes and the SDK are measured, in turns of a second.",
+            "",
+            "With --rate, the warm-up runs at the maximum. It then goes on at the rate until the compilers use less than 3 %% of the nodes' processor"
+                    + " time, for at most as many rounds again. Latency counts from the time at which an operation was due. The idle nodes"
+                    + " go on with their background work during the other build's turn, and the report says how much that was.",
+            "",
             "Both have the same TLS and event loops, and each has its latest level. If the other build knows no users, both stay at level 1, in plaintext.",
             "",
-            "Example:",
-            "  kvctl bench versus ../quorate-before --starts 3"
+            "Examples:",
+            "  kvctl bench versus ../quorate-before --starts 3",
+            "  kvctl bench versus ../quorate-before --reads 50,95,100 --in-flight 64,1024",
+            "  kvctl bench versus ../quorate-before --rate 1000 --margin 5%%"
         })
 public final class BenchVersusCommand extends OwnNodesCommand {
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
-    private static final Duration SETTLE = Duration.ofMillis(60);
-    private static final Duration TURN = Duration.ofMillis(240);
+    private static final Duration SUITE_TURN = Duration.ofMillis(240);
+
+    /** The system counts processor time in steps of 10 ms, and a partial load uses few of them. */
+    private static final Duration CHOSEN_TURN = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "FOLDER", description = "The folder with the launcher kvnode of the other build.")
     private Path other;
@@ -60,10 +69,14 @@ public final class BenchVersusCommand extends OwnNodesCommand {
     @Option(
             names = "--rounds",
             paramLabel = "NUMBER",
-            description = "Rounds of 7 s after each start. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Rounds after each start: of 7 s, or of 2.5 s for each chosen case. Default: ${DEFAULT-VALUE}.")
     private int rounds = 16;
 
-    @Option(names = "--warm-up", paramLabel = "NUMBER", description = "Rounds before them. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "NUMBER",
+            description = "Rounds of 7 s before them. Default: ${DEFAULT-VALUE}.")
     private int warmUpRounds = 12;
 
     @Option(
@@ -72,40 +85,110 @@ public final class BenchVersusCommand extends OwnNodesCommand {
             description = "How often to begin with new nodes. Default: ${DEFAULT-VALUE}.")
     private int starts = 1;
 
-    /** One case on the nodes of one build, with its rounds since they started. */
-    private record Side(SuiteCase what, SuiteTargets build, List<Measurement> rounds) {
-        Side(SuiteCase what, SuiteTargets build) {
-            this(what, build, new ArrayList<>());
-        }
-    }
+    @Mixin
+    private Margin margin = new Margin();
 
-    private record Pair(Side ours, Side theirs) {}
+    @Option(
+            names = "--rate",
+            paramLabel = "PER_SECOND",
+            split = ",",
+            description = "Compare processor time and latency at these fixed rates. Default: the maximum.")
+    private @Nullable Set<Double> rates;
 
-    private record Turn(Measurement ours, Measurement theirs) {
-        double ratio(ToDoubleFunction<Measurement> figure) {
-            // A turn may fall into a pause, and count nothing.
-            return Math.max(1, figure.applyAsDouble(ours)) / Math.max(1, figure.applyAsDouble(theirs));
-        }
-    }
+    @Option(
+            names = "--reads",
+            paramLabel = "PERCENT",
+            split = ",",
+            defaultValue = "50",
+            description = "Gets among 100 operations; the rest are puts. Default: ${DEFAULT-VALUE}.")
+    private Set<Integer> reads;
 
-    private final Map<SuiteCase, List<Turn>> turns = new LinkedHashMap<>();
+    @Option(
+            names = "--in-flight",
+            paramLabel = "NUMBER",
+            split = ",",
+            defaultValue = "" + IN_FLIGHT,
+            description = "Operations in flight at the maximum. Default: ${DEFAULT-VALUE}.")
+    private Set<Integer> inFlight;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "Type of the bucket: siblings, latest or linearizable. Default: ${DEFAULT-VALUE}.")
+    private TypeName type = TypeName.siblings;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "KIND",
+            description = "Distribution of the keys: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    private KeyDistribution distribution = KeyDistribution.uniform;
+
+    @Option(names = "--key-count", paramLabel = "NUMBER", description = "Number of keys. Default: ${DEFAULT-VALUE}.")
+    private long keyCount = SuiteTargets.KEYS;
 
     @Override
     protected ExitCode run() throws Exception {
+        checkOptions();
+        Path theirs = launcherIn(other);
+        ClusterShape shape = shapeSharedWith(theirs, directory("versus").resolve("other-one"));
+        require(
+                type == TypeName.siblings || shape.level() > Feature.FIRST_LEVEL,
+                "--type " + type + " needs a cluster above level 1; nothing was measured");
+        VersusResult result = new VersusResult(cases());
+        for (int start = 1; start <= starts; start++) {
+            String prefix = "start " + start + "/" + starts + ", ";
+            result.add(
+                    casesChosen()
+                            ? measureChosen(theirs, shape, result, prefix)
+                            : measureSuite(theirs, shape, result, prefix));
+        }
+        JsonObject json = document();
+        result.addTo(json);
+        margin.addTo(json, result.widestMargin());
+        return report(json, result.text() + margin.text(result.widestMargin()));
+    }
+
+    private void checkOptions() {
         require(
                 rounds >= 1 && starts >= 1 && warmUpRounds >= 0,
                 "--rounds and --starts must be at least 1, --warm-up at least 0");
-        Path theirs = launcherIn(other);
-        SuiteCase.groups(VALUE_SIZE, List.of(IN_FLIGHT), null)
-                .forEach(group -> group.forEach(each -> turns.put(each, new ArrayList<>())));
-        ClusterShape shape = shapeSharedWith(theirs, directory("versus").resolve("other-one"));
-        for (int start = 1; start <= starts; start++) {
-            measureNewNodes(theirs, shape, start);
+        margin.check(rounds);
+        require(
+                !reads.isEmpty() && !inFlight.isEmpty() && (rates == null || !rates.isEmpty()),
+                "--reads, --in-flight and --rate each need a value");
+        reads.forEach(percent -> require(percent >= 0 && percent <= 100, "--reads must be 0 to 100, not " + percent));
+        inFlight.forEach(LoadOptions::checkInFlight);
+        LoadOptions.checkKeys("--key-count", keyCount);
+        require(WriteCall.of(type) == WriteCall.put, "--type must be siblings, latest or linearizable, not " + type);
+        if (rates != null) {
+            rates.forEach(LoadOptions::checkComparedRate);
         }
-        return report(json(), text());
+        refuseBeside("--rate", "--in-flight");
     }
 
-    private void measureNewNodes(Path theirLauncher, ClusterShape shape, int start)
+    private boolean casesChosen() {
+        return Stream.of("--rate", "--reads", "--in-flight", "--type", "--keys", "--key-count")
+                .anyMatch(this::hasOption);
+    }
+
+    private List<Row> cases() {
+        List<Row> rows = new ArrayList<>();
+        if (!casesChosen()) {
+            SuiteCase.groups(VALUE_SIZE, List.of(IN_FLIGHT), null)
+                    .forEach(group -> group.forEach(each -> rows.add(new Row(each, 0))));
+            return rows;
+        }
+        for (int percent : reads) {
+            for (int users : inFlight) {
+                SuiteCase what =
+                        new SuiteCase(Subject.THREE_PIPELINE, new Mix(percent, 100 - percent, 0), VALUE_SIZE, users);
+                (rates == null ? Set.of(0.0) : rates).forEach(rate -> rows.add(new Row(what, rate)));
+            }
+        }
+        return rows;
+    }
+
+    private VersusResult measureSuite(Path theirLauncher, ClusterShape shape, VersusResult cases, String prefix)
             throws IOException, InterruptedException {
         Path root = directory("versus");
         byte[] value = LoadOptions.value(VALUE_SIZE);
@@ -117,95 +200,38 @@ public final class BenchVersusCommand extends OwnNodesCommand {
                         new SuiteTargets(ourOne, ourThree, value, options().timeout());
                 SuiteTargets theirs =
                         new SuiteTargets(theirOne, theirThree, value, options().timeout())) {
-            ours.fill();
-            theirs.fill();
-            compare(ours, theirs, "start " + start + "/" + starts + ", ");
+            return compare(new VersusTurns(ours, theirs, SUITE_TURN, line -> say(prefix + line)), cases);
         }
     }
 
-    private void compare(SuiteTargets ours, SuiteTargets theirs, String progressPrefix) throws InterruptedException {
-        List<Pair> pairs = turns.keySet().stream()
-                .map(what -> new Pair(new Side(what, ours), new Side(what, theirs)))
-                .toList();
-        new Turns(warmUpRounds, rounds, line -> say(progressPrefix + line))
-                .takeInGroups(
-                        pairs.stream()
-                                .map(pair -> List.of(pair.theirs, pair.ours))
-                                .toList(),
-                        (side, round) -> side.build.measure(side.what, SETTLE, TURN, round),
-                        (side, measured) -> side.rounds.add(measured));
-        for (Pair pair : pairs) {
-            List<Turn> ofCase = Objects.requireNonNull(turns.get(pair.ours.what));
-            for (int round = 0; round < rounds; round++) {
-                ofCase.add(new Turn(pair.ours.rounds.get(round), pair.theirs.rounds.get(round)));
-            }
+    private VersusResult measureChosen(Path theirLauncher, ClusterShape shape, VersusResult cases, String prefix)
+            throws IOException, InterruptedException {
+        Path root = directory("versus");
+        try (RunningCluster ourThree = start(root.resolve("three"), 3, shape);
+                RunningCluster theirThree = start(root.resolve("other-three"), 3, shape, theirLauncher);
+                SuiteTargets ours = chosenTargets(ourThree);
+                SuiteTargets theirs = chosenTargets(theirThree)) {
+            return compare(new VersusTurns(ours, theirs, CHOSEN_TURN, line -> say(prefix + line)), cases);
         }
     }
 
-    private static Ratio ratio(List<Turn> ofCase, ToDoubleFunction<Measurement> figure) {
-        return Ratio.of(ofCase.stream().map(turn -> turn.ratio(figure)).toList());
+    private SuiteTargets chosenTargets(RunningCluster three) throws InterruptedException {
+        String bucket = type == TypeName.siblings ? "default" : type.name();
+        if (type != TypeName.siblings) {
+            three.administer("bucket", "create", bucket, "--type", type.name());
+        }
+        byte[] value = LoadOptions.value(VALUE_SIZE);
+        return new SuiteTargets(value, options().timeout(), keyCount, distribution)
+                .with(
+                        Subject.THREE_PIPELINE,
+                        three.processes(),
+                        PipelineTarget.plain(three.access(), options().timeout(), bucket, value, true));
     }
 
-    private Ratio overall(ToDoubleFunction<Measurement> figure) {
-        return Ratio.of(IntStream.range(0, starts * rounds)
-                .mapToObj(round -> ratio(
-                                turns.values().stream()
-                                        .map(ofCase -> ofCase.get(round))
-                                        .toList(),
-                                figure)
-                        .mean())
-                .toList());
-    }
-
-    private long failed() {
-        return turns.values().stream()
-                .flatMap(List::stream)
-                .mapToLong(turn -> turn.ours.failed() + turn.theirs.failed())
-                .sum();
-    }
-
-    /** Of one side, by case and reason. */
-    private String failures(Function<Turn, Measurement> side) {
-        SortedMap<String, Long> counts = new TreeMap<>();
-        turns.forEach((what, ofCase) -> ofCase.forEach(turn -> side.apply(turn)
-                .failures()
-                .forEach((reason, count) -> counts.merge(what.name() + " " + reason, count, Long::sum))));
-        return counts.isEmpty() ? "none" : counts.toString();
-    }
-
-    private String text() {
-        StringBuilder text = new StringBuilder(
-                format("This build, to the other one; geometric means of %d rounds.\n\n", starts * rounds));
-        text.append("|Case|Operations/s|Ratio|Nodes' CPU per operation|\n|---|---|---|---|\n");
-        turns.forEach((what, ofCase) -> text.append(format(
-                "|%s, %s|%,.0f|%s|%s|\n",
-                what.subject().text(),
-                what.operation(),
-                Spread.median(ofCase, turn -> turn.ours.throughput()),
-                ratio(ofCase, Measurement::throughput).text(),
-                ratio(ofCase, Measurement::serverCpuMicros).text())));
-        return text.append(format(
-                        "|all| |%s|%s|\n\nFailed operations: %d; this build %s, the other %s\n",
-                        overall(Measurement::throughput).text(),
-                        overall(Measurement::serverCpuMicros).text(),
-                        failed(),
-                        failures(Turn::ours),
-                        failures(Turn::theirs)))
-                .toString();
-    }
-
-    private JsonObject json() {
-        JsonObject json = document();
-        json.addProperty("ratio", overall(Measurement::throughput).mean());
-        json.addProperty("error", overall(Measurement::throughput).error());
-        json.addProperty("failed", failed());
-        json.add("cases", Json.array(turns.entrySet(), each -> {
-            JsonObject ofCase = new JsonObject();
-            ofCase.addProperty("name", each.getKey().name());
-            ofCase.add("ours", Json.array(each.getValue(), turn -> turn.ours.json()));
-            ofCase.add("theirs", Json.array(each.getValue(), turn -> turn.theirs.json()));
-            return ofCase;
-        }));
-        return json;
+    private VersusResult compare(VersusTurns turns, VersusResult cases) throws InterruptedException {
+        turns.ours().fill();
+        turns.theirs().fill();
+        turns.warmUp(cases, warmUpRounds);
+        return turns.measure(cases, rounds, margin);
     }
 }

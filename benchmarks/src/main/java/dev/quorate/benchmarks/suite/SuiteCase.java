@@ -38,7 +38,9 @@ record SuiteCase(Subject subject, Mix mix, int valueSize, int inFlight) {
         if (subject == Subject.ECHO) {
             return "echo";
         }
-        return mix.equals(Mix.onlyGets()) ? "GET" : mix.equals(Mix.onlyPuts()) ? "PUT" : "50/50";
+        return mix.equals(Mix.onlyGets())
+                ? "GET"
+                : mix.equals(Mix.onlyPuts()) ? "PUT" : mix.getPercent() + "/" + mix.putPercent();
     }
 
     /** Cases that share one measurement of the echo. Few, so that the machine is equally fast for all of them. */

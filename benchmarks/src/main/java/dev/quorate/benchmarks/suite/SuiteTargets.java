@@ -25,46 +25,64 @@ final class SuiteTargets implements AutoCloseable {
     private final Map<Subject, ServerProcesses> processes = new EnumMap<>(Subject.class);
     private final byte[] value;
     private final Duration timeout;
+    private final long keys;
+    private final KeyDistribution.Chooser chooser;
 
-    SuiteTargets(RunningCluster one, RunningCluster three, byte[] value, Duration timeout) {
+    /** Has no subject yet. */
+    SuiteTargets(byte[] value, Duration timeout, long keys, KeyDistribution distribution) {
         this.value = value;
         this.timeout = timeout;
+        this.keys = keys;
+        this.chooser = distribution.over(keys);
+    }
+
+    SuiteTargets(RunningCluster one, RunningCluster three, byte[] value, Duration timeout) {
+        this(value, timeout, KEYS, KeyDistribution.uniform);
         ReadOptions reads = ReadOptions.getDefaultInstance();
-        add(Subject.ONE_UNARY, one.processes(), UnaryTarget.plain(one.access(), timeout, value, reads));
-        add(Subject.ONE_PIPELINE, one.processes(), PipelineTarget.plain(one.access(), timeout, value, true));
-        add(Subject.THREE_UNARY, three.processes(), UnaryTarget.plain(three.access(), timeout, value, reads));
-        add(Subject.THREE_PIPELINE, three.processes(), PipelineTarget.plain(three.access(), timeout, value, true));
+        with(Subject.ONE_UNARY, one.processes(), UnaryTarget.plain(one.access(), timeout, value, reads));
+        with(Subject.ONE_PIPELINE, one.processes(), PipelineTarget.plain(one.access(), timeout, value, true));
+        with(Subject.THREE_UNARY, three.processes(), UnaryTarget.plain(three.access(), timeout, value, reads));
+        with(Subject.THREE_PIPELINE, three.processes(), PipelineTarget.plain(three.access(), timeout, value, true));
     }
 
     SuiteTargets with(EchoProcess echo) {
-        add(Subject.ECHO, echo.processes(), new EchoTarget(echo.address(), timeout, value));
-        return this;
+        return with(Subject.ECHO, echo.processes(), new EchoTarget(echo.address(), timeout, value));
     }
 
-    private void add(Subject subject, ServerProcesses servers, Target target) {
+    SuiteTargets with(Subject subject, ServerProcesses servers, Target target) {
         targets.put(subject, target);
         processes.put(subject, servers);
+        return this;
     }
 
     private Target target(Subject subject) {
         return Objects.requireNonNull(targets.get(subject));
     }
 
-    /** Writes all keys to both clusters. */
+    ServerProcesses processes(Subject subject) {
+        return Objects.requireNonNull(processes.get(subject));
+    }
+
+    /** Writes all keys to each cluster. */
     void fill() throws InterruptedException {
-        Loads.fill(target(Subject.ONE_PIPELINE), KEYS);
-        Loads.fill(target(Subject.THREE_PIPELINE), KEYS);
+        if (targets.containsKey(Subject.ONE_PIPELINE)) {
+            Loads.fill(target(Subject.ONE_PIPELINE), keys);
+        }
+        Loads.fill(target(Subject.THREE_PIPELINE), keys);
     }
 
     Measurement measure(SuiteCase what, Duration duration) throws InterruptedException {
-        return measure(what, Loads.usualSettle(), duration, 1);
+        return measure(what, 0, Loads.usualSettle(), duration, 1);
     }
 
-    /** @param seed of the order of the keys */
-    Measurement measure(SuiteCase what, Duration settle, Duration duration, long seed) throws InterruptedException {
-        Load load = Loads.closed(
-                target(what.subject()), what.inFlight(), what.mix(), KeyDistribution.uniform.over(KEYS), seed);
-        return Loads.measured(load, Objects.requireNonNull(processes.get(what.subject())), settle, duration);
+    /**
+     * @param rate operations a second, or 0 for the maximum
+     * @param seed of the order of the keys
+     */
+    Measurement measure(SuiteCase what, double rate, Duration settle, Duration duration, long seed)
+            throws InterruptedException {
+        Load load = Loads.paced(target(what.subject()), rate, what.inFlight(), what.mix(), chooser, seed);
+        return Loads.measured(load, processes(what.subject()), settle, duration);
     }
 
     @Override
