@@ -83,6 +83,10 @@ public final class OpenLoop implements Load {
                         Math.max(waitNanos, recording.inFlight() >= mostInFlight ? DROPPING_NANOS : shortestWaitNanos));
                 waitNanos = intendedNanos - System.nanoTime();
             }
+            if (waitNanos > 0) {
+                // Stopped before the operation was due. Its response time could be negative.
+                return;
+            }
             if (recording.inFlight() >= mostInFlight) {
                 recording.notStarted(TOO_MANY_WAITING);
                 continue;
