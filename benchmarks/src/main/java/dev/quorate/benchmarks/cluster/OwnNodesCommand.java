@@ -1,6 +1,8 @@
 package dev.quorate.benchmarks.cluster;
 
 import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.load.ColdStartResult;
+import dev.quorate.benchmarks.load.ColdStartTrial;
 import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
@@ -178,6 +180,22 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     protected final Target pipeline(RunningCluster cluster, int valueSize, boolean missingIsFailure) {
         byte[] value = LoadOptions.value(valueSize);
         return PipelineTarget.plain(cluster.access(), options().timeout(), value, missingIsFailure);
+    }
+
+    /** Three fresh nodes of this launcher, with the SDK as their client. */
+    protected final ColdStartTrial.Side freshNodes(String name, Path folder, ClusterShape shape, Path launcher) {
+        return new ColdStartTrial.Side(name, visit -> {
+            try (RunningCluster cluster = start(folder, 3, shape, launcher);
+                    Target sdk = pipeline(cluster, ColdStartTrial.VALUE_SIZE, false)) {
+                visit.accept(sdk, cluster.processes());
+            }
+        });
+    }
+
+    protected final ExitCode report(ColdStartResult result) throws IOException, InterruptedException {
+        JsonObject json = document();
+        result.addTo(json);
+        return report(json, result.text());
     }
 
     protected final boolean hasOption(String name) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.ClusterShape;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.load.ColdStartTrial;
 import dev.quorate.benchmarks.load.KeyDistribution;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Margin;
@@ -48,12 +49,15 @@ import picocli.CommandLine.Parameters;
                     + " time, for at most as many rounds again. Latency counts from the time at which an operation was due. The idle nodes"
                     + " go on with their background work during the other build's turn, and the report says how much that was.",
             "",
+            ColdStartTrial.METHOD,
+            "",
             "Both have the same TLS and event loops, and each has its latest level. If the other build knows no users, both stay at level 1, in plaintext.",
             "",
             "Examples:",
             "  kvctl bench versus ../quorate-before --starts 3",
             "  kvctl bench versus ../quorate-before --reads 50,95,100 --in-flight 64,1024",
-            "  kvctl bench versus ../quorate-before --rate 1000 --margin 5%%"
+            "  kvctl bench versus ../quorate-before --rate 1000 --margin 5%%",
+            "  kvctl bench versus ../quorate-before --cold-start 2m --rate 1200 --starts 3"
         })
 public final class BenchVersusCommand extends OwnNodesCommand {
     private static final int VALUE_SIZE = 100;
@@ -126,9 +130,18 @@ public final class BenchVersusCommand extends OwnNodesCommand {
     @Option(names = "--key-count", paramLabel = "NUMBER", description = "Number of keys. Default: ${DEFAULT-VALUE}.")
     private long keyCount = SuiteTargets.KEYS;
 
+    @Option(
+            names = "--cold-start",
+            paramLabel = "DURATION",
+            description = "Measure fresh nodes for this time at --rate, and compare how soon they are warm.")
+    private @Nullable Duration coldStart;
+
     @Override
     protected ExitCode run() throws Exception {
         checkOptions();
+        if (coldStart != null) {
+            return compareColdStarts(coldStart);
+        }
         Path theirs = launcherIn(other);
         ClusterShape shape = shapeSharedWith(theirs, directory("versus").resolve("other-one"));
         require(
@@ -164,6 +177,20 @@ public final class BenchVersusCommand extends OwnNodesCommand {
             rates.forEach(LoadOptions::checkComparedRate);
         }
         refuseBeside("--rate", "--in-flight");
+        refuseBeside("--cold-start", "--rounds", "--warm-up", "--margin", "--reads", "--type", "--keys", "--key-count");
+    }
+
+    private ExitCode compareColdStarts(Duration duration) throws IOException, InterruptedException {
+        Set<Double> given = rates == null ? Set.of() : rates;
+        require(given.size() == 1, "--cold-start needs one --rate, in operations a second");
+        ColdStartTrial trial = new ColdStartTrial(duration, given.iterator().next(), starts, this::say);
+        Path theirLauncher = launcherIn(other);
+        Path root = directory("versus");
+        ClusterShape shape = shapeSharedWith(theirLauncher, root.resolve("other-one"));
+        ColdStartTrial.Side ours = freshNodes("This build", root.resolve("three"), shape, launcher());
+        trial.warmUpClient(ours);
+        return report(
+                trial.run(List.of(ours, freshNodes("The other", root.resolve("other-three"), shape, theirLauncher))));
     }
 
     private boolean casesChosen() {

@@ -35,7 +35,7 @@ record VersusTurns(SuiteTargets ours, SuiteTargets theirs, Duration turn, Consum
         for (int round = 1; cases.atRate() && round <= rounds; round++) {
             progress.accept("warming up at the rate");
             VersusResult last = cases.emptyCopy();
-            long seed = -rounds - round;
+            long seed = (long) -rounds - round;
             new Turns(0, 1, line -> {})
                     .takeInGroups(
                             sides(last),
