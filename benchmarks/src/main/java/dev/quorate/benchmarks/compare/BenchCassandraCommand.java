@@ -6,10 +6,11 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.compare.StoreFigures.Sample;
 import dev.quorate.benchmarks.load.KeyDistribution;
 import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.LoadOptions;
-import dev.quorate.benchmarks.load.Measurement;
+import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.NewestTarget;
 import dev.quorate.benchmarks.load.Ratio;
@@ -137,32 +138,32 @@ public final class BenchCassandraCommand extends OwnNodesCommand {
         try {
             StoreTurns turns = new StoreTurns(inTurn, workload, IN_FLIGHT, this::say);
             turns.prepare(keys, warmUp);
-            turns.measure(rounds, duration);
+            turns.measure(rounds, duration, new Margin());
         } finally {
             theirs.target().close();
         }
         List<Contender> all = Stream.concat(Stream.of(theirs), ours.stream()).toList();
         JsonObject json = document();
         json.add("stores", Json.array(all, Contender::json));
-        return report(json, text(all, theirs.measurements()));
+        return report(json, text(all, theirs.figures().turns()));
     }
 
-    private static String text(List<Contender> all, List<Measurement> theirs) {
+    private static String text(List<Contender> all, List<Sample> theirs) {
         StringBuilder text = new StringBuilder(
                 "|Store|Operations/s|To Cassandra|p99 ms|Cassandra's to it|Nodes' CPU us|Memory GB|Failed|\n"
                         + "|---".repeat(8) + "|\n");
         for (Contender each : all) {
-            List<Measurement> turns = each.measurements();
+            List<Sample> turns = each.figures().turns();
             text.append(format(
                     "|%s|%,.0f|%s|%.1f|%s|%.0f|%.2f|%d|\n",
                     each.name(),
-                    Spread.median(turns, Measurement::throughput),
-                    Ratio.byTurns(turns, theirs, Measurement::throughput).text(),
-                    Spread.median(turns, Measurement::p99Micros) / 1000,
-                    Ratio.byTurns(theirs, turns, Measurement::p99Micros).text(),
-                    Spread.median(turns, Measurement::serverCpuMicros),
+                    Spread.median(turns, Sample::throughput),
+                    Ratio.byTurns(turns, theirs, Sample::throughput).text(),
+                    Spread.median(turns, Sample::p99Micros) / 1000,
+                    Ratio.byTurns(theirs, turns, Sample::p99Micros).text(),
+                    Spread.median(turns, Sample::nodesCpu),
                     each.servers().residentBytes() / 1e9,
-                    turns.stream().mapToLong(Measurement::failed).sum()));
+                    each.figures().failed()));
         }
         return text.toString();
     }

@@ -6,8 +6,10 @@ import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.ClusterShape;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.load.ColdStartTrial;
 import dev.quorate.benchmarks.load.KeyDistribution;
 import dev.quorate.benchmarks.load.LoadOptions;
+import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.report.Comparison;
@@ -22,12 +24,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs YCSB's mixes on three nodes of Quorate and on three of each other store. They take turns, so that all meet the same machine. */
@@ -39,9 +43,17 @@ import picocli.CommandLine.Option;
             "All stores run on loopback, without TLS. The report says what each promises in its setting. It needs Linux, and for Cassandra Java 17 and"
                     + " 12 GB of memory. In a checkout, benchmarks/compare fetches the missing stores and runs this command.",
             "",
+            "With --rate, the defaults are Valkey and etcd, mix A, uniform keys, 100 B and turns of 2 s. Latency counts from the time at which an"
+                    + " operation was due.",
+            "",
+            ColdStartTrial.METHOD,
+            "",
             "Examples:",
             "  benchmarks/compare --save comparison.json --svg comparison.svg",
             "  kvctl bench compare --peers valkey --mixes A --keys uniform --value-sizes 100",
+            "  kvctl bench compare --peers valkey --mixes A,B --value-sizes 100 --margin 10%%",
+            "  kvctl bench compare --rate 1000,5%%,25%%",
+            "  kvctl bench compare --cold-start 2m --rate 1200",
             "  kvctl bench compare --from comparison.json --svg comparison.svg",
             "  kvctl bench compare --gateway"
         })
@@ -147,6 +159,30 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                     + " linearizable bucket, with uniform keys and the first of --value-sizes.")
     private boolean gateway;
 
+    @Option(
+            names = "--rate",
+            paramLabel = "RATE",
+            split = ",",
+            converter = Rate.Converter.class,
+            description = "Give all stores these fixed rates: operations a second, or a part of Quorate's maximum such"
+                    + " as 5%%. Default: each store's maximum.")
+    private Set<Rate> rates = new LinkedHashSet<>();
+
+    @Mixin
+    private Margin margin = new Margin();
+
+    @Option(
+            names = "--cold-start",
+            paramLabel = "DURATION",
+            description = "Measure fresh nodes of Quorate, Valkey and etcd for this time at --rate.")
+    private @Nullable Duration coldStart;
+
+    @Option(
+            names = "--starts",
+            paramLabel = "NUMBER",
+            description = "With --cold-start: how often each store starts. Default: ${DEFAULT-VALUE}.")
+    private int starts = 1;
+
     private final List<Contender> contenders = new ArrayList<>();
 
     private record Outcome(JsonObject json, CompareResult result) {
@@ -157,21 +193,48 @@ public final class BenchCompareCommand extends OwnNodesCommand {
 
     @Override
     protected ExitCode run() throws Exception {
+        if (hasOption("--rate")) {
+            useDefaultsOfRates();
+        }
         checkOptions();
+        if (coldStart != null) {
+            return compareColdStarts(coldStart);
+        }
         if (gateway) {
             return compareGateway();
         }
         Outcome outcome = saved == null
                 ? new Outcome(measure())
                 : Comparison.read(path(saved), "kvctl bench compare", List.of("stores", "keys"), Outcome::new);
-        print(options().json() ? outcome.json + "\n" : outcome.result.text());
+        require(svg == null || !outcome.result.atRate(), "--svg cannot draw a run with --rate");
+        print(
+                options().json()
+                        ? outcome.json + "\n"
+                        : outcome.result.text() + margin.text(widestMargin(outcome.result.stores())));
         if (svg != null) {
             Files.writeString(path(svg), CompareChart.svg(outcome.result));
         }
         return ExitCode.OK;
     }
 
+    private void useDefaultsOfRates() {
+        peers = hasOption("--peers") ? peers : Set.of(Peer.valkey, Peer.etcd);
+        mixes = hasOption("--mixes") ? mixes : Set.of(Workload.YcsbMix.A);
+        distributions = hasOption("--keys") ? distributions : Set.of(KeyDistribution.uniform);
+        valueSizes = hasOption("--value-sizes") ? valueSizes : Set.of(100);
+        // The system counts processor time in steps of 10 ms, and a partial load uses few of them.
+        duration = hasOption("--duration") ? duration : Duration.ofSeconds(2);
+    }
+
+    private double widestMargin(List<StoreFigures> stores) {
+        return StoreFigures.widestMargin(stores, !rates.isEmpty());
+    }
+
     private void checkOptions() {
+        margin.check(rounds);
+        require(!hasOption("--rate") || !rates.isEmpty(), "--rate needs a value");
+        rates.stream().filter(rate -> !rate.relative()).forEach(rate -> LoadOptions.checkComparedRate(rate.value()));
+        require(coldStart != null || !hasOption("--starts"), "--starts needs --cold-start");
         require(rounds >= 1, "--rounds must be at least 1");
         require(
                 Stream.of(peers, mixes, distributions, valueSizes).noneMatch(Set::isEmpty),
@@ -179,14 +242,11 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         LoadOptions.checkKeys("--key-count", keyCount);
         LoadOptions.checkInFlight(inFlight);
         valueSizes.forEach(size -> LoadOptions.checkValueSize("--value-sizes", 1, size));
-        require(
-                saved == null || spec().findOption("--save").getValue() == null,
-                "--save cannot be combined with --from");
-        for (String option : List.of("--peers", "--mixes", "--keys", "--svg", "--from")) {
-            require(
-                    !gateway || !spec().commandLine().getParseResult().hasMatchedOption(option),
-                    option + " cannot be combined with --gateway");
-        }
+        refuseBeside("--from", "--save", "--rate", "--margin");
+        refuseBeside("--gateway", "--peers", "--mixes", "--keys", "--svg", "--from", "--rate", "--margin");
+        refuseBeside("--rate", "--svg", "--in-flight");
+        refuseBeside("--cold-start", "--mixes", "--keys", "--value-sizes", "--key-count");
+        refuseBeside("--cold-start", "--rounds", "--duration", "--warm-up", "--margin");
         // A wrong name must not show only after the whole run.
         for (String option : List.of("--save", "--svg")) {
             Path given = spec().findOption(option).getValue();
@@ -194,6 +254,42 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                     given == null || Svg.canWrite(path(given)),
                     "cannot write " + given + "; name another file with " + option);
         }
+    }
+
+    private ExitCode compareColdStarts(Duration length) throws IOException, InterruptedException {
+        require(
+                rates.size() == 1 && !rates.iterator().next().relative(),
+                "--cold-start needs one --rate, in operations a second");
+        require(!peers.contains(Peer.cassandra), "--cold-start compares only with valkey and etcd");
+        ColdStartTrial trial =
+                new ColdStartTrial(length, rates.iterator().next().value(), starts, this::say);
+        Path folder = directory("compare");
+        Duration timeout = options().timeout();
+        byte[] value = LoadOptions.value(ColdStartTrial.VALUE_SIZE);
+        List<ColdStartTrial.Side> sides = new ArrayList<>();
+        if (peers.contains(Peer.valkey)) {
+            ValkeyCluster valkey = valkey(folder);
+            sides.add(valkey.fresh(
+                    valkey.version() + ", batched",
+                    () -> JedisTarget.batched(valkey.address(1), timeout, key -> value)));
+        }
+        if (peers.contains(Peer.etcd)) {
+            EtcdCluster etcd = etcd(folder);
+            sides.add(etcd.fresh(etcd.version(), () -> new EtcdTarget(etcd.addresses(), timeout, key -> value)));
+        }
+        sides.add(0, freshNodes("Quorate", folder.resolve("quorate"), shape().withTls(false), launcher()));
+        for (ColdStartTrial.Side side : sides) {
+            trial.warmUpClient(side);
+        }
+        return report(trial.run(sides));
+    }
+
+    private ValkeyCluster valkey(Path folder) throws InterruptedException {
+        return new ValkeyCluster(folder.resolve("valkey"), OtherStore.program(terminal(), valkeyProgram));
+    }
+
+    private EtcdCluster etcd(Path folder) throws InterruptedException {
+        return new EtcdCluster(folder.resolve("etcd"), OtherStore.program(terminal(), etcdProgram));
     }
 
     private ExitCode compareGateway() throws IOException, InterruptedException {
@@ -220,12 +316,8 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         ClusterShape shape = shape().withTls(false);
         Workload.DataSet data = new Workload.DataSet(keyCount, List.copyOf(valueSizes));
         // The constructors find a missing program before any node starts.
-        try (ValkeyCluster valkey = peers.contains(Peer.valkey)
-                        ? new ValkeyCluster(folder.resolve("valkey"), OtherStore.program(terminal(), valkeyProgram))
-                        : null;
-                EtcdCluster etcd = peers.contains(Peer.etcd)
-                        ? new EtcdCluster(folder.resolve("etcd"), OtherStore.program(terminal(), etcdProgram))
-                        : null;
+        try (ValkeyCluster valkey = peers.contains(Peer.valkey) ? valkey(folder) : null;
+                EtcdCluster etcd = peers.contains(Peer.etcd) ? etcd(folder) : null;
                 CassandraCluster cassandra = peers.contains(Peer.cassandra)
                         ? new CassandraCluster(
                                 folder.resolve("cassandra"), terminal().environment(), cassandraHeap)
@@ -284,8 +376,13 @@ public final class BenchCompareCommand extends OwnNodesCommand {
     private JsonObject takeTurns(Workload.DataSet data) throws IOException, InterruptedException {
         StoreTurns turns = new StoreTurns(contenders, data.workloads(mixes, distributions), inFlight, this::say);
         turns.prepare(data.keys(), warmUp);
-        turns.measure(rounds, duration);
+        (rates.isEmpty() ? turns : turns.at(rates, duration)).measure(rounds, duration, margin);
         JsonObject json = document();
+        if (!rates.isEmpty()) {
+            json.addProperty("atRate", true);
+        }
+        margin.addTo(
+                json, widestMargin(contenders.stream().map(Contender::figures).toList()));
         json.addProperty("keys", keyCount);
         json.addProperty("inFlight", inFlight);
         json.addProperty("warmUpSeconds", warmUp.toSeconds());

@@ -18,8 +18,10 @@ import java.util.stream.Collectors;
  * The result of {@code kvctl bench compare}, and its tables.
  *
  * @param stores Quorate, then its peers
+ * @param atRate whether the workloads have fixed rates
  */
-record CompareResult(List<StoreFigures> stores, long keys, int inFlight, int processors, ClusterShape shape) {
+record CompareResult(
+        List<StoreFigures> stores, long keys, int inFlight, int processors, ClusterShape shape, boolean atRate) {
     CompareResult {
         if (stores.size() < 2
                 || stores.get(0).turns().isEmpty()
@@ -35,7 +37,8 @@ record CompareResult(List<StoreFigures> stores, long keys, int inFlight, int pro
                 field(json, "inFlight").getAsInt(),
                 field(field(json, "surroundings").getAsJsonObject(), "processors")
                         .getAsInt(),
-                objects(json, "shapes").map(ClusterShape::of).findFirst().orElseThrow());
+                objects(json, "shapes").map(ClusterShape::of).findFirst().orElseThrow(),
+                json.has("atRate"));
     }
 
     StoreFigures quorate() {
@@ -52,10 +55,10 @@ record CompareResult(List<StoreFigures> stores, long keys, int inFlight, int pro
 
     String conditions() {
         return format(
-                "Three nodes of each store share %d cores with the client. No TLS, %,d keys of each size, %d in flight, %d rounds.",
+                "Three nodes of each store share %d cores with the client. No TLS, %,d keys of each size, %s, %d rounds.",
                 processors,
                 keys,
-                inFlight,
+                atRate ? "fixed rates" : inFlight + " in flight",
                 quorate().turns().size() / workloads().size());
     }
 
@@ -63,6 +66,7 @@ record CompareResult(List<StoreFigures> stores, long keys, int inFlight, int pro
         return conditions() + "\nQuorate's nodes: " + shape.text() + ".\n"
                 + "Figures are medians. In parentheses is Quorate's figure divided by the peer's, with two standard errors.\n\n"
                 + table("Operations a second", "%,.0f", Sample::throughput)
+                + (atRate ? table("Median, ms", "%.2f", turn -> turn.p50Micros() / 1e3) : "")
                 + table("p99, ms", "%.1f", turn -> turn.p99Micros() / 1e3)
                 + table("Nodes' CPU, us/op", "%.1f", Sample::nodesCpu)
                 + totals()
@@ -95,7 +99,10 @@ record CompareResult(List<StoreFigures> stores, long keys, int inFlight, int pro
                 .column("Store", "%s", StoreFigures::name)
                 .column("Memory, GB", "%.2f", store -> store.median(Sample::residentBytes) / 1e9)
                 .column("Client's CPU, us/op", "%.1f", store -> store.median(Sample::clientCpu))
-                .column("Last round to first", "%s", store -> ratioText(store.drift()))
+                .column(
+                        "Last round to first",
+                        "%s",
+                        store -> ratioText(store.drift(atRate ? Sample::nodesCpu : Sample::throughput)))
                 .column("Deferred work", "%.1f %%", store -> percentOfMachine(store, Sample::deferredCpu))
                 .column("Taken by other stores", "%.1f %%", store -> percentOfMachine(store, Sample::othersCpu))
                 .column("Failed", "%s", store -> store.failed() == 0 ? "0" : store.failures());

@@ -8,8 +8,8 @@ import dev.quorate.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One store with one client, and its measured turns. Two contenders may share their nodes. */
-record Contender(String name, StoreSetting setting, Target target, ServerProcesses servers, List<Turn> turns) {
+/** One store with one client, and its measured turns, without their large histograms. Two contenders may share their nodes. */
+record Contender(String name, StoreSetting setting, Target target, ServerProcesses servers, List<JsonObject> turns) {
     /**
      * @param deferredCpuMicros what the store's nodes used after the turn, until they were idle
      * @param othersCpuMicros what the nodes of all other stores used during the turn
@@ -30,8 +30,8 @@ record Contender(String name, StoreSetting setting, Target target, ServerProcess
         this(name, setting, target, servers, new ArrayList<>());
     }
 
-    List<Measurement> measurements() {
-        return turns.stream().map(Turn::measured).toList();
+    StoreFigures figures() {
+        return StoreFigures.of(json());
     }
 
     JsonObject json() {
@@ -41,7 +41,7 @@ record Contender(String name, StoreSetting setting, Target target, ServerProcess
         json.addProperty("durability", setting.durability);
         json.addProperty("promise", setting.promise);
         json.addProperty("residentBytes", servers.residentBytes());
-        json.add("turns", Json.array(turns, Turn::json));
+        json.add("turns", Json.array(turns, turn -> turn));
         return json;
     }
 }

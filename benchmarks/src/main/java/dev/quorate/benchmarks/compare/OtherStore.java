@@ -1,7 +1,9 @@
 package dev.quorate.benchmarks.compare;
 
 import dev.quorate.benchmarks.cluster.Programs;
+import dev.quorate.benchmarks.load.ColdStartTrial;
 import dev.quorate.benchmarks.load.ServerProcesses;
+import dev.quorate.benchmarks.load.Target;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The processes and files of a store that Quorate is compared with. Both are removed at the end, also after an interrupt. Nodes count from 1. */
@@ -72,6 +75,20 @@ public abstract class OtherStore implements AutoCloseable {
             InetSocketAddress address = address(node);
             await(node, () -> listens(address));
         }
+    }
+
+    /** Each visit gets empty nodes and a new client. */
+    final ColdStartTrial.Side fresh(String title, Supplier<Target> connect) {
+        return new ColdStartTrial.Side(title, visit -> {
+            try {
+                start();
+                try (Target client = connect.get()) {
+                    visit.accept(client, processes());
+                }
+            } finally {
+                close();
+            }
+        });
     }
 
     /** Nodes run in other folders, so a relative path becomes absolute. A name stays, for the PATH. */

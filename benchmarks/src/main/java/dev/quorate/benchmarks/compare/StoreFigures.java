@@ -8,6 +8,7 @@ import dev.quorate.benchmarks.report.Spread;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
@@ -21,6 +22,7 @@ record StoreFigures(String name, String setting, String durability, String promi
             String workload,
             double seconds,
             double throughput,
+            double p50Micros,
             double p99Micros,
             double nodesCpu,
             double clientCpu,
@@ -34,11 +36,13 @@ record StoreFigures(String name, String setting, String durability, String promi
                     .getAsJsonObject()
                     .asMap()
                     .forEach((reason, count) -> failures.put(reason, count.getAsLong()));
+            JsonObject response = field(json, "responseMicros").getAsJsonObject();
             return new Sample(
                     field(json, "workload").getAsString(),
                     field(json, "seconds").getAsDouble(),
                     field(json, "throughput").getAsDouble(),
-                    field(field(json, "serviceMicros").getAsJsonObject(), "p99").getAsDouble(),
+                    field(response, "p50").getAsDouble(),
+                    field(response, "p99").getAsDouble(),
                     // It is absent from a turn in which a node ended.
                     json.has("serverCpuMicrosPerOperation")
                             ? json.get("serverCpuMicrosPerOperation").getAsDouble()
@@ -95,18 +99,42 @@ record StoreFigures(String name, String setting, String durability, String promi
 
     /** Turn by turn. A turn without an answer has no figures, so its pair is left out; empty if none remains. */
     Optional<Ratio> to(StoreFigures other, ToDoubleFunction<Sample> figure) {
-        List<Double> ratios = IntStream.range(0, turns.size())
-                .mapToObj(turn -> figure.applyAsDouble(turns.get(turn)) / figure.applyAsDouble(other.turns.get(turn)))
-                .filter(ratio -> ratio > 0 && Double.isFinite(ratio))
-                .toList();
+        List<Double> ratios = ratios(other, figure);
         return ratios.isEmpty() ? Optional.empty() : Optional.of(Ratio.of(ratios));
     }
 
-    /** The throughput of the last round to that of the first. Well above 1, the store was not warm. */
-    Optional<Ratio> drift() {
+    private List<Double> ratios(StoreFigures other, ToDoubleFunction<Sample> figure) {
+        return IntStream.range(0, turns.size())
+                .mapToObj(turn -> figure.applyAsDouble(turns.get(turn)) / figure.applyAsDouble(other.turns.get(turn)))
+                .filter(ratio -> ratio > 0 && Double.isFinite(ratio))
+                .toList();
+    }
+
+    /** The widest margin of the first store's ratios to the others that {@code --margin} applies to; infinite if one rests on less than two rounds. */
+    static double widestMargin(List<StoreFigures> stores, boolean atRate) {
+        List<ToDoubleFunction<Sample>> figures =
+                atRate ? List.of(Sample::p50Micros, Sample::nodesCpu) : List.of(Sample::throughput);
+        StoreFigures first = stores.get(0);
+        double widest = 0;
+        for (String workload : Set.copyOf(first.schedule())) {
+            for (StoreFigures peer : stores.subList(1, stores.size())) {
+                for (ToDoubleFunction<Sample> figure : figures) {
+                    List<Double> ratios = first.in(workload).ratios(peer.in(workload), figure);
+                    widest = Math.max(
+                            widest,
+                            ratios.size() < 2
+                                    ? Double.POSITIVE_INFINITY
+                                    : Ratio.of(ratios).error());
+                }
+            }
+        }
+        return widest;
+    }
+
+    /** A figure of the last round to that of the first. Far from 1, the store was not warm. */
+    Optional<Ratio> drift(ToDoubleFunction<Sample> figure) {
         int round = (int) schedule().stream().distinct().count();
-        return with(turns.subList(turns.size() - round, turns.size()))
-                .to(with(turns.subList(0, round)), Sample::throughput);
+        return with(turns.subList(turns.size() - round, turns.size())).to(with(turns.subList(0, round)), figure);
     }
 
     /** By reason. A turn without any answer counts as one too, since no ratio shows it. */

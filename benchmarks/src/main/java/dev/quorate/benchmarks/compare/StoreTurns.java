@@ -2,12 +2,16 @@ package dev.quorate.benchmarks.compare;
 
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Loads;
+import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Turns;
+import dev.quorate.benchmarks.report.Spread;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +24,14 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
     private static final int WARM_UP_PASSES = 2;
     /** Of a native store, only the client has to be compiled. */
     private static final int NATIVE_WARM_UP_DIVISOR = 10;
+
+    /** A store rests for minutes while the others warm up. In its first turns after that, Quorate has as little as a third of its throughput. */
+    private static final int DROPPED_ROUNDS = 1;
+
+    /** A fixed rate also takes paths that the warm-up at the maximum has not compiled. */
+    private static final int DROPPED_ROUNDS_AT_RATE = 2;
+
+    private static final int MAXIMUM_ROUNDS = 3;
 
     private static final Duration SETTLE = Duration.ofMillis(200);
     private static final Duration SETTLE_AFTER_A_PAUSE = Duration.ofSeconds(1);
@@ -35,7 +47,7 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
         for (Contender each : contenders) {
             if (filled.add(each.servers())) {
                 progress.accept("writing " + keys + " keys to " + each.name());
-                fill(each.target(), keys);
+                fill(loader(each), keys);
             }
             progress.accept("warming up " + each.name());
             long sharing = contenders.stream()
@@ -43,6 +55,16 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
                     .count();
             warmUp(each, warmUp.dividedBy(each.setting().runsOnJvm() ? sharing : NATIVE_WARM_UP_DIVISOR));
         }
+    }
+
+    /** A pool has only as many connections as operations are in flight, and with few of them each write to Valkey can take a second. */
+    private Target loader(Contender store) {
+        return contenders.stream()
+                .filter(other ->
+                        other.servers().equals(store.servers()) && other.setting() == StoreSetting.VALKEY_BATCHED)
+                .findFirst()
+                .orElse(store)
+                .target();
     }
 
     private static void fill(Target target, long keys) throws InterruptedException {
@@ -68,19 +90,43 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
         }
     }
 
+    /** Each workload at each rate. A relative rate refers to what the first contender reaches with that workload now. */
+    StoreTurns at(Collection<Rate> rates, Duration duration) throws InterruptedException {
+        List<Workload> paced = new ArrayList<>();
+        for (Workload workload : workloads) {
+            double maximum = rates.stream().anyMatch(Rate::relative) ? maximum(workload, duration) : 0;
+            rates.forEach(rate -> paced.add(rate.applyTo(workload, maximum)));
+        }
+        return new StoreTurns(contenders, paced, inFlight, progress);
+    }
+
+    private double maximum(Workload workload, Duration duration) throws InterruptedException {
+        progress.accept("measuring the maximum of " + contenders.get(0).name());
+        List<Double> throughputs = new ArrayList<>();
+        new Turns(1, MAXIMUM_ROUNDS, line -> {})
+                .take(
+                        contenders.subList(0, 1),
+                        (store, round) -> turn(store, workload, seed(workload, round), duration),
+                        (store, turn) -> throughputs.add(turn.measured().throughput()));
+        return Spread.of(throughputs).median();
+    }
+
     /** Adds to the turns of each contender, so that equal positions hold the same workload and round. */
-    void measure(int rounds, Duration duration) throws InterruptedException {
+    void measure(int rounds, Duration duration, Margin margin) throws InterruptedException {
         List<List<Side>> groups = workloads.stream()
                 .map(workload -> contenders.stream()
                         .map(store -> new Side(store, workload))
                         .toList())
                 .toList();
         signal(contenders, "-STOP");
-        new Turns(0, rounds, progress)
+        boolean atRate = workloads.get(0).rate() > 0;
+        Turns.Extension extension = margin.extension(() -> StoreFigures.widestMargin(
+                contenders.stream().map(Contender::figures).toList(), atRate));
+        new Turns(atRate ? DROPPED_ROUNDS_AT_RATE : DROPPED_ROUNDS, rounds, progress, extension)
                 .takeInGroups(
                         groups,
                         (side, round) -> turn(side.store, side.workload, seed(side.workload, round), duration),
-                        (side, turn) -> side.store.turns().add(turn));
+                        (side, turn) -> side.store.turns().add(turn.json()));
         signal(contenders, "-CONT");
     }
 
@@ -113,7 +159,7 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
     }
 
     private Load load(Contender each, Workload workload, long seed) {
-        return Loads.closed(each.target(), inFlight, workload.mix(), workload.keys(), seed);
+        return Loads.paced(each.target(), workload.rate(), inFlight, workload.mix(), workload.keys(), seed);
     }
 
     private long othersCpuMicros(ServerProcesses own) {

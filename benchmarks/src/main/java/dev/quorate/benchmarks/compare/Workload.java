@@ -11,8 +11,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** One load of a comparison between stores: a mix of reads and writes, and the choice of their keys. */
-record Workload(String name, Mix mix, KeyDistribution.Chooser keys) {
+/** One load of a comparison between stores: a mix of reads and writes, and the choice of their keys. The rate 0 stands for the maximum. */
+record Workload(String name, Mix mix, KeyDistribution.Chooser keys, double rate) {
+    Workload(String name, Mix mix, KeyDistribution.Chooser keys) {
+        this(name, mix, keys, 0);
+    }
+
     /** The core workloads of YCSB that only read and overwrite single keys. */
     enum YcsbMix {
         A,

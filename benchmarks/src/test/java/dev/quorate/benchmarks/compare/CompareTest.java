@@ -2,20 +2,23 @@ package dev.quorate.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.benchmarks.cluster.ClusterShape;
 import dev.quorate.benchmarks.compare.StoreFigures.Sample;
 import dev.quorate.benchmarks.load.BenchKey;
 import dev.quorate.benchmarks.load.KeyDistribution;
+import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -24,6 +27,10 @@ import org.junit.jupiter.api.Test;
 /** The workloads, turns, tables and chart of a comparison between stores. */
 class CompareTest {
     private static final Workload.DataSet DATA = new Workload.DataSet(50, List.of(100, 1000));
+
+    private static final List<Workload> ONLY_GETS = DATA.workloads(
+                    List.of(Workload.YcsbMix.C), List.of(KeyDistribution.uniform))
+            .subList(0, 1);
 
     private static final StoreFigures OURS = store("Quorate", 20, 2000, 1000, 1000, 4000, 2000, 1000);
     /** Half as fast with "wins", four times as fast with "loses", and either with "open". */
@@ -37,6 +44,7 @@ class CompareTest {
                         workloads.get(turn % 3),
                         1,
                         throughputs[turn],
+                        cost * 1e2,
                         cost * 1e3,
                         cost,
                         5,
@@ -49,7 +57,7 @@ class CompareTest {
     }
 
     private static CompareResult result(StoreFigures... stores) {
-        return new CompareResult(List.of(stores), 50, 64, 2, new ClusterShape(1, false, 1));
+        return new CompareResult(List.of(stores), 50, 64, 2, new ClusterShape(1, false, 1), false);
     }
 
     @Test
@@ -112,29 +120,83 @@ class CompareTest {
     }
 
     @Test
-    void aFailureOutsideOfTheMeasuredStretchCounts() throws InterruptedException {
-        AtomicBoolean first = new AtomicBoolean(true);
-        Target failsAtFirst = new Target() {
-            @Override
-            public void start(Target.Operation operation, byte[] key, Target.Completion completion) {
-                if (first.getAndSet(false)) {
-                    completion.completed("MISSING");
-                } else {
-                    CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS)
-                            .execute(() -> completion.completed(null));
-                }
+    void aRunAtFixedRatesAlsoComparesTheMedian() {
+        assertThat(new CompareResult(List.of(OURS, THEIRS), 50, 64, 2, new ClusterShape(1, false, 1), true).text())
+                .contains("fixed rates, 2 rounds", "| Median, ms |", "| wins | 2.00 | 1.00 (2.00) |");
+    }
+
+    @Test
+    void aPercentageIsOfTheMaximum() {
+        Workload workload = DATA.workloads(List.of(Workload.YcsbMix.A), List.of(KeyDistribution.uniform))
+                .get(0);
+        Workload twentieth = new Rate.Converter().convert("5%").applyTo(workload, 19_000);
+
+        assertThat(twentieth.rate()).isEqualTo(950);
+        assertThat(twentieth.name()).endsWith("100 B, 950 a second (5 % of 19,000)");
+        assertThat(new Rate.Converter()
+                        .convert("1000")
+                        .applyTo(workload, 19_000)
+                        .rate())
+                .isEqualTo(1000);
+    }
+
+    @Test
+    void theWidestMarginIsThatOfTheLeastCertainWorkload() {
+        StoreFigures answeredOnce = store("Stalled", 10, 0, 1, 1, 1, 1, 1);
+
+        assertThat(StoreFigures.widestMargin(List.of(OURS, THEIRS), false)).isCloseTo(Math.log(3), within(1e-9));
+        assertThat(StoreFigures.widestMargin(List.of(OURS, THEIRS), true)).isCloseTo(0, within(1e-9));
+        assertThat(StoreFigures.widestMargin(List.of(OURS, answeredOnce), false))
+                .isInfinite();
+    }
+
+    /** Counts its puts, and fails the operations that one thread starts. */
+    private static final class FakeStore implements Target {
+        final AtomicInteger puts = new AtomicInteger();
+        private final Thread failsFor;
+
+        FakeStore(Thread failsFor) {
+            this.failsFor = failsFor;
+        }
+
+        @Override
+        public void start(Target.Operation operation, byte[] key, Target.Completion completion) {
+            puts.addAndGet(operation == Target.Operation.PUT ? 1 : 0);
+            if (Thread.currentThread().equals(failsFor)) {
+                completion.completed("MISSING");
+            } else {
+                CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS).execute(() -> completion.completed(null));
             }
+        }
 
-            @Override
-            public void close() {}
-        };
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void theFirstRoundIsDroppedAndAFailureOutsideOfTheMeasuredStretchCounts() throws InterruptedException {
+        // Only the first operation of a turn starts on the thread of the test.
+        FakeStore failsAtFirst = new FakeStore(Thread.currentThread());
         Contender store = new Contender("store", StoreSetting.ETCD, failsAtFirst, ServerProcesses.none());
-        List<Workload> workloads = DATA.workloads(List.of(Workload.YcsbMix.C), List.of(KeyDistribution.uniform));
+        List<String> progress = new ArrayList<>();
 
-        new StoreTurns(List.of(store), workloads, 1, line -> {}).measure(1, Duration.ofMillis(1));
+        new StoreTurns(List.of(store), ONLY_GETS, 1, progress::add).measure(1, Duration.ofMillis(1), new Margin());
 
-        assertThat(StoreFigures.of(store.json()).turns())
-                .extracting(Sample::failures)
-                .containsExactly(Map.of("MISSING", 1L), Map.of());
+        assertThat(progress).containsExactly("warming up", "round 1/1");
+        assertThat(store.figures().turns()).extracting(Sample::failures).containsExactly(Map.of("MISSING", 1L));
+    }
+
+    @Test
+    void valkeyIsLoadedThroughTheClientThatBatches() throws InterruptedException {
+        FakeStore pooled = new FakeStore(null);
+        FakeStore batched = new FakeStore(null);
+        List<Contender> valkey = List.of(
+                new Contender("pooled", StoreSetting.VALKEY, pooled, ServerProcesses.none()),
+                new Contender("batched", StoreSetting.VALKEY_BATCHED, batched, ServerProcesses.none()));
+
+        new StoreTurns(valkey, ONLY_GETS, 1, line -> {}).prepare(300, Duration.ZERO);
+
+        assertThat(pooled.puts).hasValue(0);
+        assertThat(batched.puts).hasValue(300);
     }
 }
