@@ -199,11 +199,10 @@ final class StorageFormatIT {
     }
 
     /**
-     * Commit ab42061c wrote one node. The bucket {@code locks} was dropped and restored, and a later one, {@code gone}, was dropped. The counter got its
-     * expiry at 40, and the feed of {@code carts} has been read.
+     * Commit ab42061c wrote one node, before the format had groups. The bucket {@code locks} was dropped and restored, and a later one, {@code gone}, was
+     * dropped. The counter got its expiry at 40, and the feed of {@code carts} has been read.
      */
     @Test
-    @Quick
     void keepsTheExactExpiriesAndDroppedVersionsOfFormat8() throws Exception {
         long versionInGone = 4_785_156_208_460_801L;
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-8.tar.gz");
@@ -227,6 +226,26 @@ final class StorageFormatIT {
                         .getAsLong())
                 .as("a whole step above the dropped bucket")
                 .isGreaterThan(versionInGone + (1L << 48));
+    }
+
+    /**
+     * Commit 125de51e wrote one node, which was killed with {@code chat7/301} only in its log. The key {@code chat7/299} was deleted, and a third bucket
+     * with a separator was dropped.
+     */
+    @Test
+    @Quick
+    void keepsTheGroupsOfFormat8() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-8-groups.tar.gz");
+        run(KVCTL, "dev", "up");
+
+        assertThat(run(KVCTL, "query", "chat7/", "--reverse", "--bucket", "chats")
+                        .lines())
+                .hasSize(300)
+                .startsWith("chat7/301\tonly in the log", "chat7/300\tmessage 300", "chat7/298\tmessage 298")
+                .endsWith("chat7/001\tmessage 1");
+        assertThat(run(KVCTL, "query", "club\037", "--bucket", "logs", "-o", "json"))
+                .containsSubsequence(
+                        "\"value\":\"first\"", "\"value\":\"second\"", "\"expires\":\"2036-06-01T00:00:00.250Z\"");
     }
 
     /** Raises the level, and writes and reads until all nodes have converted their records. */
