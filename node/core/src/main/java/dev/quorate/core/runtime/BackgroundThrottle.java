@@ -184,14 +184,15 @@ public final class BackgroundThrottle {
     }
 
     /**
-     * Activities without a maximum slow clients down long before the loop is late, so they follow the rate of clients. Without clients, the lag is
-     * their own or that of a slow machine, and waiting helps nobody.
+     * Activities without a maximum slow clients down long before the loop is late, so they follow the rate of clients. So does repair, whose
+     * work falls on the peer as well. Without clients, the lag of a scan is its own or that of a slow machine, and waiting helps nobody.
      */
     private double pressureOn(BackgroundActivity activity) {
         return switch (activity) {
             case TRANSFER_START -> clientPressure();
             case SCAN, SCAN_READ -> hasClients() || areQueuesBusy() ? Math.max(clientPressure(), pressure()) : 0;
-            case CHANGES, COLLECTION, HINT_DELIVERY, LINK_COMPARISON, RECOVERY, REPAIR, SWEEP, TRANSFER -> pressure();
+            case REPAIR -> Math.max(clientPressure(), pressure());
+            case CHANGES, COLLECTION, HINT_DELIVERY, LINK_COMPARISON, RECOVERY, SWEEP, TRANSFER -> pressure();
         };
     }
 

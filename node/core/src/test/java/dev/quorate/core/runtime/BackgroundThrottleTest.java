@@ -46,6 +46,17 @@ class BackgroundThrottleTest {
         assertThat(loop.delayMillis(TRANSFER_START, 100, 0)).as(load).isEqualTo(start);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, 10", "500, 0, 10", "50000, 0, 100", "0, 40, 100"})
+    void repairYieldsToClientsBeforeTheLoopIsLate(int operations, int lag, int delayMillis) {
+        throttle.limit(BackgroundActivity.REPAIR, new RateRange(1_000, 10_000), RateRange.UNLIMITED);
+        loop.operationsPerSecond = operations;
+        loop.lagMillis = lag;
+        loop.settle();
+
+        assertThat(loop.delayMillis(BackgroundActivity.REPAIR, 100, 0)).isEqualTo(delayMillis);
+    }
+
     @Test
     void theWaitOfOperationsIsPressureUntilItIsOver() {
         loop.capacity.queueWaits.left(loop.time.nanos(), Duration.ofMillis(30).toNanos(), false);
