@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Many timeouts at the cost of one timer a tick: tasks are in buckets of {@link #TICK_NANOS} and run at most one tick
  * late, never early. Most timeouts are cancelled soon; a cancelled one is unlinked at once, so that it is garbage at
- * once and not after seconds. Confined to the event loop.
+ * once and not after seconds, and a tick that has lost all its tasks is skipped. Confined to the event loop.
  */
 public final class DeadlineWheel {
     static final long TICK_NANOS = 4_000_000;
@@ -90,6 +90,7 @@ public final class DeadlineWheel {
     // search.
     private final @Nullable Tick[] recent = new Tick[RECENT_TICKS];
     private long armedFor = Long.MAX_VALUE;
+    private EventLoop.@Nullable Timer timer;
     private int kept;
 
     public DeadlineWheel(Clock clock, EventLoop loop) {
@@ -116,31 +117,41 @@ public final class DeadlineWheel {
         return kept;
     }
 
-    /**
-     * Sets a timer for the first bucket, unless an earlier or equal one is set. A later one that is replaced fires
-     * without effect.
-     */
+    /** Sets a timer for the first bucket, unless an earlier or equal one is set. */
     private void arm() {
         if (buckets.isEmpty() || buckets.firstKey() >= armedFor) {
             return;
         }
         long tick = buckets.firstKey();
         armedFor = tick;
-        loop.after(Duration.ofNanos(Math.max(0, tick * TICK_NANOS - clock.nanos())), () -> fire(tick));
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = loop.after(Duration.ofNanos(Math.max(0, tick * TICK_NANOS - clock.nanos())), this::fire);
     }
 
-    private void fire(long tick) {
-        if (armedFor == tick) {
-            armedFor = Long.MAX_VALUE;
-        }
+    private void fire() {
+        armedFor = Long.MAX_VALUE;
+        timer = null;
         long nowTick = Math.floorDiv(clock.nanos(), TICK_NANOS);
         List<Tick> due = new ArrayList<>();
         while (!buckets.isEmpty() && buckets.firstKey() <= nowTick) {
             due.add(buckets.pollFirstEntry().getValue());
         }
-
+        dropEmptyBuckets();
         arm();
         runAll(due);
+    }
+
+    /** Otherwise the cancelled timeouts of a few hundred operations a second would wake the loop at every tick. */
+    private void dropEmptyBuckets() {
+        while (!buckets.isEmpty() && buckets.firstEntry().getValue().first == null) {
+            Tick empty = buckets.pollFirstEntry().getValue();
+            int place = Math.floorMod(empty.number, RECENT_TICKS);
+            if (recent[place] == empty) {
+                recent[place] = null;
+            }
+        }
     }
 
     /** Runs all of them, even after one that throws: otherwise the other operations would never end. */

@@ -60,6 +60,26 @@ class DeadlineWheelTest {
     }
 
     @Test
+    void ticksWhoseTasksWereCancelledSetNoTimers() {
+        for (int millis = 0; millis < 1000; millis++) {
+            wheel.after(Duration.ofSeconds(2), () -> ran.add("cancelled")).cancel();
+            time.pass(Duration.ofMillis(1));
+        }
+        time.pass(Duration.ofSeconds(5));
+        assertThat(time.timersSet()).isEqualTo(1);
+    }
+
+    @Test
+    void aTaskRunsInATickThatWasSkippedAsEmpty() {
+        wheel.after(Duration.ofMillis(8), () -> ran.add("first"));
+        wheel.after(Duration.ofMillis(100), () -> ran.add("cancelled")).cancel();
+        time.pass(Duration.ofMillis(20));
+        wheel.after(Duration.ofMillis(80), () -> ran.add("second"));
+        time.pass(Duration.ofMillis(90));
+        assertThat(ran).containsExactly("first", "second");
+    }
+
+    @Test
     void aDefectInOneTaskKeepsNoOtherFromRunning() {
         wheel.after(Duration.ofMillis(5), () -> {
             throw new IllegalStateException("a defect");
