@@ -379,6 +379,8 @@ kvnode_flags() {
     fi
     version_flags
     modest_compilers
+    # A node runs well over a thousand hot methods, none of which dominates. Copying fewer of them into their callers shortens its slow start.
+    flags="$flags -XX:InlineSmallCode=500 -XX:FreqInlineSize=120"
     # Memory tables, the index of request ids and the leaves of the hash tree are read in random order, which mostly costs the look-up of the page.
     case $(cat /sys/kernel/mm/transparent_hugepage/enabled 2>/dev/null) in
     *'[madvise]'* | *'[always]'*) flags="$flags -XX:+UseTransparentHugePages" ;;
