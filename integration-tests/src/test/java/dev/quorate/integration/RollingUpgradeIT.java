@@ -92,23 +92,27 @@ final class RollingUpgradeIT {
         }
     }
 
-    /** Only the new nodes announce shares, so the two releases order a key's owners differently, and its coordinators are rivals. */
+    /**
+     * The cluster has TLS, a user, two event loops and all bucket types. Only the new nodes announce shares, so the two releases order a key's owners
+     * differently, and the coordinators of a linearizable key are rivals.
+     */
     @Test
-    void aLinearizableKeyCountsOnWhileThePreviousReleaseIsReplacedAndReturns() throws Exception {
+    void aClusterOfThePreviousReleaseGoesForwardAndBack() throws Exception {
         String previous = FormerRelease.PREVIOUS.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
         cluster.nodes().forEach(node -> node.install(previous));
         try (Trial trial = Trial.start("upgrade from the previous release", cluster, 4);
-                QuorateClient client = cluster.client()) {
-            cluster.administer("bucket", "create", "numbers", "--type", "linearizable");
-            Bucket<byte[]> numbers = client.bucket("numbers");
-            for (int number = 1; number <= 2; number++) {
+                QuorateClient client = cluster.client();
+                TypedWrites typed = TypedWrites.start(cluster, client)) {
+            assertThat(cluster.node(1).metric("loops")).isEqualTo(2);
+            Bucket<byte[]> numbers = client.bucket("linearizable");
+            for (int number = 1; number <= 3; number++) {
                 replace(trial, cluster.node(number), Programs.THIS_RELEASE);
                 assertEachKeyCountsTo(number, numbers);
             }
             assertRefusesASeparator(cluster.node(1));
             replace(trial, cluster.node(1), previous);
-            assertEachKeyCountsTo(3, numbers);
+            assertEachKeyCountsTo(4, numbers);
             // The previous release could not read the record if its expiry had milliseconds.
             for (int key = 0; key < 30; key++) {
                 numbers.put("expiring" + key, new byte[1], EXPIRING);
@@ -118,7 +122,14 @@ final class RollingUpgradeIT {
                                 .getNano())
                         .isZero();
             }
+
+            replace(trial, cluster.node(1), Programs.THIS_RELEASE);
+            trial.phase("the level is raised");
+            cluster.upgrade();
+            assertThat(cluster.node(1).cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            assertEachKeyCountsTo(5, numbers);
             trial.endLoad();
+            typed.judge();
             trial.awaitEqual(Duration.ofSeconds(90));
             trial.judge();
         }
