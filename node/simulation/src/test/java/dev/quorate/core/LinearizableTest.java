@@ -29,6 +29,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Ending;
+import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -91,6 +92,15 @@ class LinearizableTest {
         assertThat(world.count("consensus_prepares_total"))
                 .as("one for each term of 1024 numbers")
                 .isEqualTo(3);
+    }
+
+    @Test
+    void anAcceptIsDeferredBeyondAMajority() {
+        answer(write(A, put("first")));
+        ClientCalls.begun(send(A, put("second")));
+
+        assertThat(world.onTheWay().stream().filter(ConsensusWorld.acceptsOf(A)).map(SimMessage::deferred))
+                .containsExactly(false, true);
     }
 
     private void keepIncrementing(int node, int times, List<Result<ClientAnswer>> results) {

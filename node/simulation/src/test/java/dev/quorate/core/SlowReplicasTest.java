@@ -40,7 +40,7 @@ class SlowReplicasTest {
     }
 
     @Test
-    void theReadsOfABurstAskOnePeerAndOthersFollowTheirRows() {
+    void theReadsOfABurstAskOnePeerAndSteadyReadsAskBoth() {
         List<String> keys = IntStream.range(0, 400)
                 .mapToObj(number -> "k" + number)
                 .filter(key -> cluster.owners(key).containsAll(cluster.owners("k")))
@@ -55,7 +55,7 @@ class SlowReplicasTest {
         List<NodeId> asked = new ArrayList<>();
         for (String key : keys) {
             var get = cluster.get(first, key, 2);
-            cluster.deliver();
+            cluster.pass(Duration.ofMillis(10));
             asked.addAll(answer(get).report().acknowledged());
         }
         assertThat(asked).contains(second, third);

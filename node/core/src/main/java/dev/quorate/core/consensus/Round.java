@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One exchange of votes. The coordinator votes first, and asks the others while its log syncs. The round is won with a majority that includes the
- * coordinator (consensus.md P4). An accept goes to all owners; a read or prepare goes to a majority, and to the rest if one of those is slow or does
- * not agree. Confined to the event loop.
+ * coordinator (consensus.md P4). An accept goes to all owners, deferred beyond a majority. A read or prepare goes to a majority, and to the rest if
+ * one of those is slow or does not agree. Confined to the event loop.
  */
 final class Round {
     enum RoundKind {
@@ -56,6 +56,7 @@ final class Round {
     private int missing;
     private int full;
     private boolean awaitsOwnVote = true;
+    private boolean defers;
     private boolean outbid;
     private boolean timedOut;
     private boolean wasRefused;
@@ -107,6 +108,7 @@ final class Round {
         timer = first < voters.size()
                 ? node.timers().after(local.config().hedgeAfter(), this::askRest)
                 : node.timers().after(patience, this::timeOut);
+        defers = kind == RoundKind.ACCEPT && node.peers().maySpare(voters, majority);
         // The coordinator stores a state before any other owner can, and needs its own vote for it (consensus.md P4).
         // Each put has passed the stricter check for new values already.
         registers.voter.cast(request, hash, held, WriteKind.CLIENT_DELETE, reply -> heard(node.self(), reply));
@@ -121,11 +123,20 @@ final class Round {
 
     private void askUpTo(int count) {
         while (!over && asked < count) {
+            boolean spare = defers && asked >= majority;
             NodeId voter = voters.get(asked++);
-            node.peers().call(voter, request, patience, reply -> heard(voter, reply), failure -> {
-                timedOut |= failure == PeerCalls.CallFailure.TIMEOUT;
-                wasRefused |= failure != PeerCalls.CallFailure.TIMEOUT;
-                missed(voter);
+            node.peers().call(voter, request, patience, spare, new PeerCalls.Waiter() {
+                @Override
+                public void answered(PeerReply reply) {
+                    heard(voter, reply);
+                }
+
+                @Override
+                public void failed(PeerCalls.CallFailure failure) {
+                    timedOut |= failure == PeerCalls.CallFailure.TIMEOUT;
+                    wasRefused |= failure != PeerCalls.CallFailure.TIMEOUT;
+                    missed(voter);
+                }
             });
         }
     }
@@ -191,6 +202,10 @@ final class Round {
 
     private void missed(NodeId voter) {
         missing++;
+        if (defers) {
+            defers = false;
+            voters.subList(majority, voters.size()).forEach(node.peers()::hurry);
+        }
         if (voter.equals(node.self()) || voters.size() - missing < majority) {
             end(false);
         } else if (!over && asked < voters.size()) {

@@ -72,6 +72,11 @@ public final class OwnerRanking {
         return monitor.limps();
     }
 
+    /** Whether this node neither limps, nor is on its ramp, nor stops. */
+    public boolean hasFullShare() {
+        return monitor.share() == OwnerOrder.FULL_SHARE;
+    }
+
     /** The peers whose silence this loop notices without calling them. */
     public List<NodeId> watchedPeers() {
         return monitor.group();

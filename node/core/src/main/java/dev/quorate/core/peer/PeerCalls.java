@@ -153,9 +153,34 @@ public final class PeerCalls {
         return transport.reachable(peer) && !health.silent(peer);
     }
 
-    /** Whether a read should ask one peer before the other, because that is much slower, or would need a message of its own. */
+    /** Whether an operation should ask one peer before the other, because that is much slower, or would need a message of its own. */
     public boolean prefers(NodeId one, NodeId other) {
         return health.prefers(one, other);
+    }
+
+    /**
+     * Whether a write may defer its requests to the owners after the needed ones. It may not if a peer is unfit, or if one of those stores writes much
+     * faster than a needed one.
+     *
+     * @param owners this node, and then its peers in the order of {@link #prefers}
+     */
+    public boolean maySpare(List<NodeId> owners, int needed) {
+        for (int place = 1; place < owners.size(); place++) {
+            if (!isFit(owners.get(place))) {
+                return false;
+            }
+            for (int before = 1; place >= needed && before < needed; before++) {
+                if (health.writesFaster(health.peer(owners.get(place)), health.peer(owners.get(before)))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** A spare owner is needed after all, so the deferred requests to it leave now. */
+    public void hurry(NodeId peer) {
+        transport.hurry(peer);
     }
 
     /** Whether the peer has sent any answer at that time of the monotonic clock or later. */
@@ -248,6 +273,11 @@ public final class PeerCalls {
 
     /** Sends a request to a peer. The waiter may be called before this returns. */
     public void call(NodeId peer, PeerRequest request, Duration timeout, Waiter waiter) {
+        call(peer, request, timeout, false, waiter);
+    }
+
+    /** @param deferred see {@link PeerTransport#sendDeferred} */
+    public void call(NodeId peer, PeerRequest request, Duration timeout, boolean deferred, Waiter waiter) {
         if (pending.size() >= MAX_PENDING) {
             overflows.increment();
             waiter.failed(CallFailure.NOT_SENT);
@@ -256,7 +286,9 @@ public final class PeerCalls {
         long id = ++nextOperationId;
         Pending call = new Pending(waiter, peer, health.peer(peer));
         pending.put(id, call);
-        call.connection = transport.send(peer, id, request, timeout);
+        call.connection = deferred
+                ? transport.sendDeferred(peer, id, request, timeout)
+                : transport.send(peer, id, request, timeout);
         if (call.connection == PeerTransport.NOT_SENT) {
             pending.remove(id);
             waiter.failed(CallFailure.NOT_SENT);
@@ -268,7 +300,10 @@ public final class PeerCalls {
             waiter.answered(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
             return;
         }
-        health.asked(call.health, id, request);
+        health.asked(call.health);
+        if (!deferred) {
+            health.awaited(call.health, id, request);
+        }
         call.timeout = wheel.after(timeout, () -> {
             if (pending.remove(id) != null) {
                 timeouts.increment();

@@ -37,13 +37,14 @@ final class PeerHealth {
     /** A request that has waited this long, with nothing else from its peer, is worth a ping. */
     private static final long PING_AFTER_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** Reads that follow each other this closely are usually in one pass of the event loop. */
-    private static final long BURST_GAP_NANOS = 200_000;
+    /** Operations stay with one peer for so long, since each change sends the other's deferred requests early. Then a key's row decides, which spreads the load. */
+    private static final long TURN_NANOS = 4 * PeerTransport.DEFERRAL.toNanos();
 
     /** The state of one peer. */
     static final class Health {
         private final NodeId id;
         private final PeerPace pace = new PeerPace();
+        private final PeerPace writePace = new PeerPace();
         final PeerLag lag = new PeerLag();
         /** As the peer has announced. */
         int share = OwnerOrder.FULL_SHARE;
@@ -62,6 +63,11 @@ final class PeerHealth {
 
         long heardAtNanos() {
             return heardAtNanos;
+        }
+
+        private void interruptPaces() {
+            pace.interrupted();
+            writePace.interrupted();
         }
 
         private Health(NodeId id) {
@@ -84,9 +90,9 @@ final class PeerHealth {
     private long pausedBeforeNanos;
 
     private long comparedAtNanos;
-    // The peer that got the latest read, and when it was chosen.
-    private @Nullable NodeId lastRead;
-    private long lastReadAtNanos;
+    // The peer for which the latest operations have waited, and since when.
+    private @Nullable NodeId inTurn;
+    private long turnBeganNanos;
 
     /** @param ping asks the peer for an answer, which arrives as {@link #answered} */
     PeerHealth(Clock clock, AwakeClock awake, DeadlineWheel wheel, Metrics metrics, Consumer<NodeId> ping) {
@@ -161,27 +167,46 @@ final class PeerHealth {
         return peer != null && peer.everHeard && peer.heardAtNanos - nanos >= 0;
     }
 
-    /** See {@link PeerPace#isPreferredTo}. Among equals, the reads of a burst stay with one peer, so that they share a message. */
+    /** See {@link PeerPace#isPreferredTo}. Among equals, operations stay with one peer for a while, so that they share its messages. */
     boolean prefers(NodeId one, NodeId other) {
         comparedAtNanos = clock.nanos();
         PeerPace first = peer(one).pace;
-        PeerPace second = peer(other).pace;
-        boolean continuesBurst =
-                one.equals(lastRead) && first.isTiming() && comparedAtNanos - lastReadAtNanos < BURST_GAP_NANOS;
-        return continuesBurst
+        Health rival = peer(other);
+        PeerPace second = rival.pace;
+        // A peer on its ramp gets the keys that its share allows.
+        boolean staysInTurn = one.equals(inTurn) && isTurnRunning() && rival.share == OwnerOrder.FULL_SHARE;
+        return staysInTurn
                 ? !second.isPreferredTo(first, comparedAtNanos)
                 : first.isPreferredTo(second, comparedAtNanos);
     }
 
-    /** A request went out. */
-    void asked(Health peer, long operationId, PeerRequest request) {
-        if (request instanceof PeerRequest.Read || request instanceof PeerRequest.QueryPage) {
-            lastRead = peer.id;
-            lastReadAtNanos = comparedAtNanos;
-            if (!peer.pace.isTiming()) {
-                peer.pace.time(operationId, clock.nanos());
-            }
+    /** Whether the one peer stores writes much faster than the other. Call right after the peers were ordered, since it does not read the clock. */
+    boolean writesFaster(Health one, Health other) {
+        return one.writePace.isPreferredTo(other.writePace, comparedAtNanos);
+    }
+
+    private boolean isTurnRunning() {
+        return inTurn != null && comparedAtNanos - turnBeganNanos < TURN_NANOS;
+    }
+
+    /** The request that has just gone out was not deferred. */
+    void awaited(Health peer, long operationId, PeerRequest request) {
+        boolean reads = request instanceof PeerRequest.Read || request instanceof PeerRequest.QueryPage;
+        boolean writes = request instanceof PeerRequest.Replicate sent && sent.cause() == PeerRequest.Cause.CLIENT
+                || request instanceof PeerRequest.Vote vote && vote.object() != null;
+        if ((reads || writes || request instanceof PeerRequest.Vote) && !isTurnRunning()) {
+            inTurn = peer.id;
+            turnBeganNanos = comparedAtNanos;
         }
+        if (reads && !peer.pace.isTiming()) {
+            peer.pace.time(operationId, clock.nanos());
+        } else if (writes && !peer.writePace.isTiming()) {
+            peer.writePace.time(operationId, clock.nanos());
+        }
+    }
+
+    /** A request went out. */
+    void asked(Health peer) {
         peer.outstanding++;
         if (!peer.waiting) {
             peer.waiting = true;
@@ -196,6 +221,7 @@ final class PeerHealth {
         peer.outstanding--;
         heard(peer);
         peer.pace.answered(operationId, reply, peer.heardAtNanos);
+        peer.writePace.answered(operationId, reply, peer.heardAtNanos);
     }
 
     /** The peer sent any answer, perhaps too late for the caller. */
@@ -212,6 +238,7 @@ final class PeerHealth {
     void timedOut(Health peer, long operationId) {
         gaveUp(peer);
         peer.pace.timedOut(operationId, clock.nanos());
+        peer.writePace.timedOut(operationId, clock.nanos());
     }
 
     /** A waiting request has ended without an answer. */
@@ -230,7 +257,7 @@ final class PeerHealth {
             if (!peer.silent && peer.lag.overdueNanos(awake.nanos()) < DYING_NANOS) {
                 peer.delayNanos = PeerReply.Pong.NO_DELAY;
             }
-            peer.pace.interrupted();
+            peer.interruptPaces();
             peer.lag.connectionLost();
         }
         if (peer != null && !peer.silent) {
@@ -277,7 +304,7 @@ final class PeerHealth {
             long quiet = peer.waiting || peer.silent ? nowNanos - peer.waitingSinceNanos : 0;
             if (!peer.silent && quiet >= SILENCE_NANOS) {
                 peer.silent = true;
-                peer.pace.interrupted();
+                peer.interruptPaces();
                 fellSilent.increment();
             }
             undecided |= peer.waiting && !peer.silent;

@@ -3,7 +3,7 @@ package dev.quorate.core.peer;
 import java.time.Duration;
 
 /**
- * How fast one peer answers reads. Among owners that {@link OwnerOrder} finds equal, a coordinator asks the faster ones first. One read is
+ * How fast one peer answers reads, or writes. Among owners that {@link OwnerOrder} finds equal, a coordinator asks the faster ones first. One request is
  * timed at a time, so the others need no state here. Confined to the event loop.
  */
 final class PeerPace {
@@ -13,34 +13,34 @@ final class PeerPace {
     /** Without a new measurement the latency fades, so that a slow peer is tried again. */
     private static final long HALF_LIFE_NANOS = Duration.ofMillis(500).toNanos();
 
-    /** The refusal of a peer that is overloaded or not ready counts as this much slower than it was. Otherwise it would attract more reads. */
+    /** The refusal of a peer that is overloaded or not ready counts as this much slower than it was. Otherwise it would attract more requests. */
     private static final long REFUSAL_NANOS = Duration.ofMillis(50).toNanos();
 
     private static final int SMOOTHING = 4;
-    private static final long NO_READ = 0;
+    private static final long NO_REQUEST = 0;
 
-    private long timedRead = NO_READ;
+    private long timedRequest = NO_REQUEST;
     private long timedSinceNanos;
     private long latencyNanos;
     private long measuredAtNanos;
 
     /** The connection broke, or the peer fell silent. */
     void interrupted() {
-        timedRead = NO_READ;
+        timedRequest = NO_REQUEST;
         latencyNanos = 0;
     }
 
     boolean isTiming() {
-        return timedRead != NO_READ;
+        return timedRequest != NO_REQUEST;
     }
 
     void time(long operationId, long nowNanos) {
-        timedRead = operationId;
+        timedRequest = operationId;
         timedSinceNanos = nowNanos;
     }
 
     void answered(long operationId, PeerReply reply, long nowNanos) {
-        if (operationId != timedRead) {
+        if (operationId != timedRequest) {
             return;
         }
         boolean refused =
@@ -49,7 +49,7 @@ final class PeerPace {
     }
 
     void timedOut(long operationId, long nowNanos) {
-        if (operationId == timedRead) {
+        if (operationId == timedRequest) {
             measured(0, nowNanos);
         }
     }
@@ -58,15 +58,15 @@ final class PeerPace {
         long before = fadedNanos(nowNanos);
         latencyNanos = before + (nowNanos - timedSinceNanos + penaltyNanos - before) / SMOOTHING;
         measuredAtNanos = nowNanos;
-        timedRead = NO_READ;
+        timedRequest = NO_REQUEST;
     }
 
-    /** Whether a read should ask this peer before the other. If neither is preferred, the order of the row decides. */
+    /** Whether an operation should ask this peer before the other. If neither is preferred, the order of the row decides. */
     boolean isPreferredTo(PeerPace other, long nowNanos) {
         return other.expectedNanos(nowNanos) > 2 * expectedNanos(nowNanos) + MARGIN_NANOS;
     }
 
-    /** The unanswered read counts too, so that a pause of the peer shows before it is over. */
+    /** The unanswered request counts too, so that a pause of the peer shows before it is over. */
     private long expectedNanos(long nowNanos) {
         return Math.max(fadedNanos(nowNanos), isTiming() ? nowNanos - timedSinceNanos : 0);
     }

@@ -17,6 +17,9 @@ public interface PeerTransport {
     /** Returned by {@link #send} if the message is larger than the peer can receive, and nothing left this process. */
     long TOO_LARGE = -1;
 
+    /** The longest wait of a request after {@link #sendDeferred}. It is below the time after which a waiting request causes a ping. */
+    Duration DEFERRAL = Duration.ofMillis(8);
+
     /** Whether a connection to the peer is up and its greeting was accepted. */
     boolean reachable(NodeId peer);
 
@@ -35,4 +38,15 @@ public interface PeerTransport {
      * @return the number of the connection that carries it, {@link #NOT_SENT} or {@link #TOO_LARGE}
      */
     long send(NodeId peer, long operationId, PeerRequest request, Duration timeout);
+
+    /**
+     * Like {@link #send}, for a request that no client waits for. It leaves with the next message to the peer, or after {@link #DEFERRAL}, so that many
+     * requests share the peer's wake-up and sync.
+     */
+    default long sendDeferred(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+        return send(peer, operationId, request, timeout);
+    }
+
+    /** Sends the deferred requests to the peer now, if there are any. */
+    default void hurry(NodeId peer) {}
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
@@ -485,6 +486,8 @@ public final class NodeProcess implements AutoCloseable {
         clients.forEach(Server::shutdown);
         admin.shutdown();
         awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
+        // The last writes may not have left for their spare owners yet.
+        Thread.sleep(2 * PeerTransport.DEFERRAL.toMillis());
         onEachLoop(index -> servers.get(index).peers().stop());
         peers.forEach(Server::shutdown);
         List<Server> all = new ArrayList<>(clients);

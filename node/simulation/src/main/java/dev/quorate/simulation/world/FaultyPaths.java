@@ -159,6 +159,11 @@ public final class FaultyPaths implements SimNetwork.Paths {
         }
     }
 
+    @Override
+    public boolean letsRequestsWait() {
+        return true;
+    }
+
     /** Call when a process starts: its connections, and those of others to it, open one after the other. */
     void connect(SimProcess started) {
         for (int other = 1; other <= machines; other++) {

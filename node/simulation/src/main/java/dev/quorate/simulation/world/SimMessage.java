@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
  * A request, or the answer to it, on its way between two machines.
  *
  * @param reply null if this is the request
+ * @param deferred whether its sender has allowed the request to wait
  */
 public record SimMessage(
         NodeId from,
         NodeId to,
         PeerRequest request,
         @Nullable PeerReply reply,
+        boolean deferred,
         Runnable arrival) {
     public boolean isRequest() {
         return reply == null;

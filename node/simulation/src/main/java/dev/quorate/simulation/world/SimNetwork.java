@@ -5,7 +5,9 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.EventLoop;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,14 @@ public final class SimNetwork {
         /** Lets the message arrive later, more than once, or never. */
         void carry(SimMessage message);
 
+        /** Whether deferred requests wait, as they do in the server. A test that delivers messages step by step wants to see all at once. */
+        default boolean letsRequestsWait() {
+            return false;
+        }
+
+        /** Observes that a caller wants its deferred requests to leave. */
+        default void hurried(NodeId peer) {}
+
         /** Whether the message is larger than its receiver accepts. */
         default boolean isTooLarge(SimMessage message) {
             return false;
@@ -76,6 +86,10 @@ public final class SimNetwork {
         private final long number;
         private final Endpoint caller;
         private final Endpoint callee;
+        /** Requests that are still in the caller's memory, and end with its process. */
+        private final List<SimMessage> deferred = new ArrayList<>();
+
+        private EventLoop.@Nullable Timer deferral;
         private boolean up = true;
         /** Whether to break it as soon as the next request has arrived: applied, but reported as failed. */
         private boolean breakAfterDelivery;
@@ -135,6 +149,24 @@ public final class SimNetwork {
 
             @Override
             public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+                return send(peer, operationId, request, timeout, false);
+            }
+
+            @Override
+            public long sendDeferred(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+                return send(peer, operationId, request, timeout, true);
+            }
+
+            @Override
+            public void hurry(NodeId peer) {
+                Connection connection = connectionOf(caller, peer.number());
+                if (connection != null) {
+                    carryDeferred(connection);
+                }
+                paths.hurried(peer);
+            }
+
+            private long send(NodeId peer, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
                 Connection connection = connectionOf(caller, peer.number());
                 if (connection == null) {
                     return NOT_SENT;
@@ -146,15 +178,40 @@ public final class SimNetwork {
                         caller.peerLoop(request, loops.size()),
                         operationId,
                         request);
-                SimMessage message = new SimMessage(nameOf(caller), peer, request, null, () -> receive(call, timeout));
+                SimMessage message =
+                        new SimMessage(nameOf(caller), peer, request, null, deferred, () -> receive(call, timeout));
                 if (paths.isTooLarge(message)) {
                     return TOO_LARGE;
                 }
                 caller.sent(request);
-                paths.carry(message);
+                if (deferred && paths.letsRequestsWait()) {
+                    defer(connection, message);
+                } else {
+                    carryDeferred(connection);
+                    paths.carry(message);
+                }
                 return connection.number;
             }
         };
+    }
+
+    private void defer(Connection connection, SimMessage request) {
+        connection.deferred.add(request);
+        if (connection.deferral == null) {
+            connection.deferral =
+                    connection.caller.loop().current().after(PeerTransport.DEFERRAL, () -> carryDeferred(connection));
+        }
+    }
+
+    private void carryDeferred(Connection connection) {
+        if (connection.deferral != null) {
+            connection.deferral.cancel();
+            connection.deferral = null;
+            if (connection.up) {
+                connection.deferred.forEach(paths::carry);
+            }
+            connection.deferred.clear();
+        }
     }
 
     private void receive(PeerCall call, Duration timeout) {
@@ -198,7 +255,7 @@ public final class SimNetwork {
         PeerRequest request = call.request;
         NodeId peer = nameOf(connection.callee);
         int share = connection.callee.receiver().share();
-        return new SimMessage(peer, nameOf(connection.caller), request, reply, () -> {
+        return new SimMessage(peer, nameOf(connection.caller), request, reply, false, () -> {
             // Delivered even if the connection has broken meanwhile: core has to ignore the answer by its connection
             // number.
             if (runs(connection.caller)) {

@@ -6,7 +6,9 @@ import dev.quorate.core.peer.PeerRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -37,6 +39,8 @@ public class Testbed<N extends TestNode> {
     private BiPredicate<Integer, Integer> separated = (from, to) -> false;
     private Consumer<SimMessage> dispatch = onTheWay::add;
 
+    private final Set<NodeId> hurried = new LinkedHashSet<>();
+
     protected Testbed(long seed) {
         world = new SimWorld(seed);
         clock = new SimClock(world, 0, 1);
@@ -46,6 +50,11 @@ public class Testbed<N extends TestNode> {
                 if (!losing.test(message)) {
                     dispatch.accept(message);
                 }
+            }
+
+            @Override
+            public void hurried(NodeId peer) {
+                hurried.add(peer);
             }
 
             @Override
@@ -137,6 +146,11 @@ public class Testbed<N extends TestNode> {
         } else if (isConnected(message.from().number(), message.to().number())) {
             message.arrive();
         }
+    }
+
+    /** The peers for which any node has asked its transport to send deferred requests at once. */
+    public final Set<NodeId> hurried() {
+        return hurried;
     }
 
     /** Messages that match wait for {@link #releaseAll}. Gossip and pings still arrive. */

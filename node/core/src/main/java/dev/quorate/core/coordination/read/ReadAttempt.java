@@ -240,7 +240,7 @@ final class ReadAttempt {
     private void call(NodeId replica, int position, @Nullable NodeId standingFor) {
         Duration left = node.timeUntil(deadlineNanos);
         PeerRequest request = new PeerRequest.Read(key, standingFor, rowEpoch, null, command.touchSeconds() > 0);
-        node.peers().call(replica, request, left, new PeerCalls.Waiter() {
+        node.peers().call(replica, request, left, phase.isFinished(), new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
                 ReadAttempt.this.answered(replica, position, reply);

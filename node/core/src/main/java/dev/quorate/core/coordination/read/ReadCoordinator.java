@@ -112,6 +112,25 @@ public final class ReadCoordinator {
         return ReadTargets.reachableInOrder(view, key, owners);
     }
 
+    /**
+     * A bit for the position of each owner that a write does not need, if it needs so many. These are the last that a read would ask, so reads and writes
+     * share their messages. There is none unless all owners are reachable and about equally fast. This node must be an owner.
+     */
+    public int spareOwners(Key key, List<NodeId> owners, int needed) {
+        if (needed >= owners.size() || !ranking.hasFullShare()) {
+            return 0;
+        }
+        List<NodeId> ordered = reachableInOrder(key, owners);
+        if (ordered.size() < owners.size() || !local.node().peers().maySpare(ordered, needed)) {
+            return 0;
+        }
+        int spare = 0;
+        for (int place = needed; place < ordered.size(); place++) {
+            spare |= 1 << owners.indexOf(ordered.get(place));
+        }
+        return spare;
+    }
+
     private record OwnView(NodeContext node, LocalDatacenter datacenter, OwnerRanking ranking)
             implements ReadTargets.NodeView {
         @Override

@@ -488,6 +488,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         if (tally == null || !tally.isOpen()) {
             answer();
         } else if (!finished) {
+            fanOut.hurrySpareOwners();
             timer.cancel();
             Duration half = node.timeUntil(deadlineNanos).dividedBy(2);
             timer = node.timers()

@@ -36,6 +36,7 @@ public final class WriteCoordinator {
     // Used by all attempts.
     final LocalReplica local;
     final ReplicaSide replicaSide;
+    final ReadCoordinator reads;
     final DotMint mint;
     final AnswerSize sizes;
     final Fallbacks fallbacks;
@@ -68,6 +69,7 @@ public final class WriteCoordinator {
         this.local = local;
         this.node = local.node();
         this.replicaSide = replicaSide;
+        this.reads = reads;
         this.mint = mint;
         this.sizes = sizes;
         this.fallbacks = fallbacks;

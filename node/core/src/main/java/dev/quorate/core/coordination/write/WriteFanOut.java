@@ -109,6 +109,9 @@ final class WriteFanOut {
     private PeerRequest.@Nullable Replicate sent;
     private @Nullable List<NodeId> asked;
     private Position @Nullable [] positions;
+    /** A bit for each position whose request may still be deferred. */
+    private int spare;
+
     private boolean over;
 
     WriteFanOut(
@@ -273,6 +276,10 @@ final class WriteFanOut {
     private void send(PeerRequest.Replicate request) {
         sent = request;
         Duration left = left();
+        // A majority judges plain and conditional writes, and a write with W=1 should not stay on one disk for longer.
+        int needed = Math.max(quorum.required(), owners.size() / 2 + 1);
+        // A joint quorum needs certain owners (rules.md H1).
+        spare = owns() && ownership.raiseOf(key) == null ? coordinator.reads.spareOwners(key, owners, needed) : 0;
         boolean waits = false;
         for (Position position : positions()) {
             if (position.index != ownPosition) {
@@ -283,6 +290,17 @@ final class WriteFanOut {
         boolean canBeReplaced = sloppy && owners.size() < node.table().members().size();
         if (canBeReplaced && waits && !over) {
             coordinator.fallbackTimer.watch(this);
+        }
+    }
+
+    /** The needed owners have not all stored the write, or cannot tell whether it is alone. */
+    void hurrySpareOwners() {
+        int deferred = spare;
+        spare = 0;
+        for (int position = 0; position < owners.size(); position++) {
+            if ((deferred & 1 << position) != 0) {
+                node.peers().hurry(owners.get(position));
+            }
         }
     }
 
@@ -440,16 +458,16 @@ final class WriteFanOut {
                 tell(quorum.ownerFailed(index));
                 ask(fallback);
             } else if (ownerReachable) {
-                askOwner(request, left);
+                askOwner(request, left, (spare & 1 << index) != 0);
             } else {
                 // A write that is replicated again is stored already, so no fallback was chosen for it.
                 ownerFailed(true);
             }
         }
 
-        private void askOwner(PeerRequest.Replicate request, Duration left) {
+        private void askOwner(PeerRequest.Replicate request, Duration left, boolean deferred) {
             awaited = awaited.and(Awaited.OWNER);
-            node.peers().call(owner(), request, left, this);
+            node.peers().call(owner(), request, left, deferred, this);
         }
 
         @Override
@@ -477,6 +495,7 @@ final class WriteFanOut {
         }
 
         private void ownerFailed(boolean mayHaveItLater) {
+            hurrySpareOwners();
             listener.replicaEnded(owner(), false);
             listener.heard(index, Contest.UNKNOWN);
             tell(quorum.ownerFailed(index));
@@ -569,7 +588,7 @@ final class WriteFanOut {
             rowEpoch = ownership.rowEpoch(hash);
             owners = new ArrayList<>(owners);
             owners.set(index, row.get(index));
-            askOwner(Objects.requireNonNull(sent).underRow(rowEpoch), left());
+            askOwner(Objects.requireNonNull(sent).underRow(rowEpoch), left(), false);
         }
 
         private void lose(boolean mayHaveItLater) {

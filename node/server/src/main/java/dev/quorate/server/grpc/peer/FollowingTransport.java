@@ -88,6 +88,18 @@ public final class FollowingTransport implements PeerTransport {
     }
 
     @Override
+    public long sendDeferred(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+        return own.hasTried(peer)
+                ? own.sendDeferred(peer, operationId, request, timeout)
+                : send(peer, operationId, request, timeout);
+    }
+
+    @Override
+    public void hurry(NodeId peer) {
+        own.hurry(peer);
+    }
+
+    @Override
     public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
         if (own.hasTried(peer)) {
             return own.send(peer, operationId, request, timeout);

@@ -60,6 +60,9 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private static final Duration GREETING_LIMIT = Duration.ofSeconds(5);
     private static final int MESSAGE_OPERATIONS = 1024;
 
+    /** So many requests are worth a message. More would hold up the peer's loop, and with it the peer's own clients. */
+    private static final int DEFERRED_BYTES = 16 << 10;
+
     /** Answers do not travel behind more requests than this, or to a peer that is so busy that it may stop reading requests. */
     private static final int CARRYING_BYTES = 64 << 10;
 
@@ -86,6 +89,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private final ArrayDeque<PeerOperation> queue = new ArrayDeque<>();
     private long queuedBytes;
     private boolean drainScheduled;
+    private EventLoop.@Nullable Timer deferral;
 
     private @Nullable ManagedChannel channel;
     private @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
@@ -207,7 +211,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         return address + " has not answered for " + liveness.quietMillis() + " ms";
     }
 
-    long send(long operationId, PeerRequest request, Duration timeout) {
+    long send(long operationId, PeerRequest request, Duration timeout, boolean deferred) {
         if (!usable()) {
             return PeerTransport.NOT_SENT;
         }
@@ -222,6 +226,16 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
         queue.add(operation);
         queuedBytes += operation.getSerializedSize();
+        if (deferred && queuedBytes < DEFERRED_BYTES) {
+            transport.requestsDeferred.increment();
+            drainLater();
+        } else {
+            drainSoon();
+        }
+        return number;
+    }
+
+    void drainSoon() {
         if (!drainScheduled) {
             drainScheduled = true;
             loop.atEndOfPass(() -> guarded(() -> {
@@ -229,7 +243,12 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
                 drain();
             }));
         }
-        return number;
+    }
+
+    private void drainLater() {
+        if (deferral == null && !drainScheduled) {
+            deferral = loop.after(PeerTransport.DEFERRAL, () -> guarded(this::drain));
+        }
     }
 
     void close(String reason) {
@@ -265,7 +284,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         drain();
     }
 
-    /** Sends now what would leave at the end of this pass, so that it can carry answers. */
+    /** Sends the waiting requests now, the deferred ones too, so that they can carry answers. */
     void drainEarly() {
         if (!queue.isEmpty()) {
             guarded(this::drain);
@@ -274,6 +293,10 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
 
     /** Sends waiting requests while the peer reads them. */
     private void drain() {
+        if (deferral != null) {
+            deferral.cancel();
+            deferral = null;
+        }
         ClientCallStreamObserver<ExchangeRequest> out = stream;
         while (out != null && established && !ended && !queue.isEmpty() && out.isReady()) {
             ExchangeRequest.Builder message = ExchangeRequest.newBuilder();

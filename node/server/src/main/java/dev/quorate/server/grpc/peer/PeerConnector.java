@@ -253,9 +253,9 @@ final class PeerConnector {
         return now.isEmpty() ? because : now;
     }
 
-    long send(long operationId, PeerRequest request, Duration timeout) {
+    long send(long operationId, PeerRequest request, Duration timeout, boolean deferred) {
         PeerConnection current = connection;
-        return current == null ? PeerTransport.NOT_SENT : current.send(operationId, request, timeout);
+        return current == null ? PeerTransport.NOT_SENT : current.send(operationId, request, timeout, deferred);
     }
 
     /** The peer has accepted the greeting. */

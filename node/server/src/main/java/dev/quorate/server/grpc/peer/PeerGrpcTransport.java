@@ -28,6 +28,7 @@ public final class PeerGrpcTransport implements PeerTransport {
     final LogRateLimits logLimits;
     final Metrics.Counter messagesSent;
     final Metrics.Counter requestsSent;
+    final Metrics.Counter requestsDeferred;
     final Metrics.Counter answersCarried;
     final Metrics.Counter connectionsEstablished;
     final Metrics.Counter connectionsLost;
@@ -53,6 +54,9 @@ public final class PeerGrpcTransport implements PeerTransport {
         this.logLimits = new LogRateLimits(context.clock());
         this.messagesSent = metrics.counter("peer_messages_sent_total", "Messages sent");
         this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
+        this.requestsDeferred = metrics.counter(
+                "peer_requests_deferred_total",
+                "Requests that waited for a later message, since no client needed their answers");
         this.answersCarried = metrics.counter("peer_answers_carried_total", "Answers sent in messages of requests");
         this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
         this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost without an orderly stop");
@@ -109,8 +113,9 @@ public final class PeerGrpcTransport implements PeerTransport {
     /** Sends the request of another loop over that connection, or refuses it. */
     void relay(NodeId peer, long connection, long taggedId, PeerRequest request, Duration timeout) {
         PeerConnection present = connectionTo(peer);
-        long sent =
-                present == null || present.number() != connection ? NOT_SENT : present.send(taggedId, request, timeout);
+        long sent = present == null || present.number() != connection
+                ? NOT_SENT
+                : present.send(taggedId, request, timeout, false);
         if (sent == NOT_SENT) {
             answered(peer, connection, taggedId, PeerReply.Refused.OVERLOADED);
         } else if (sent == TOO_LARGE) {
@@ -226,8 +231,25 @@ public final class PeerGrpcTransport implements PeerTransport {
 
     @Override
     public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+        return send(peer, operationId, request, timeout, false);
+    }
+
+    @Override
+    public long sendDeferred(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+        return send(peer, operationId, request, timeout, true);
+    }
+
+    @Override
+    public void hurry(NodeId peer) {
+        PeerConnection present = connectionTo(peer);
+        if (present != null) {
+            present.drainSoon();
+        }
+    }
+
+    private long send(NodeId peer, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
         @Nullable PeerConnector connector = connectors.get(peer);
-        return connector == null ? NOT_SENT : connector.send(operationId, request, timeout);
+        return connector == null ? NOT_SENT : connector.send(operationId, request, timeout, deferred);
     }
 
     /** Ends all streams. Call on the loop. */

@@ -105,6 +105,61 @@ class PeerGrpcTransportTest {
     }
 
     @Test
+    void aDeferredRequestWaitsForTheNextMessageAndKeepsItsPlace() throws Exception {
+        connect();
+        onLoop(() -> {
+            transport.sendDeferred(N2, 1, REQUEST, TIMEOUT);
+            return transport.send(N2, 2, REQUEST, TIMEOUT);
+        });
+
+        assertThat(peer.nextBatch().getOperationsList())
+                .extracting(PeerOperation::getId)
+                .containsExactly(1L, 2L);
+        assertThat(onLoop(() -> metrics.value("peer_requests_deferred_total"))).isOne();
+    }
+
+    @Test
+    void deferredRequestsLeaveWithoutAnotherRequest() throws Exception {
+        connect();
+        for (long id : List.of(1L, 2L)) {
+            onLoop(() -> transport.sendDeferred(N2, id, REQUEST, TIMEOUT));
+
+            assertThat(peer.nextBatch().getOperationsList())
+                    .extracting(PeerOperation::getId)
+                    .containsExactly(id);
+        }
+    }
+
+    @Test
+    void aHurriedRequestLeavesBeforeOneThatIsDeferredLater() throws Exception {
+        connect();
+        onLoop(() -> {
+            transport.sendDeferred(N2, 1, REQUEST, TIMEOUT);
+            transport.hurry(N2);
+            loop.atEndOfPass(() -> transport.sendDeferred(N2, 2, REQUEST, TIMEOUT));
+            return true;
+        });
+
+        assertThat(peer.nextBatch().getOperationsList())
+                .extracting(PeerOperation::getId)
+                .containsExactly(1L);
+    }
+
+    @Test
+    void aFullBatchIsNotDeferredAnyLonger() throws Exception {
+        connect();
+        long deferred = onLoop(() -> {
+            for (int id = 1; id <= 1000; id++) {
+                transport.sendDeferred(N2, id, REQUEST, TIMEOUT);
+            }
+            return metrics.value("peer_requests_deferred_total");
+        });
+
+        assertThat(deferred).isBetween(1L, 999L);
+        assertThat(peer.nextBatch().getOperationsCount()).isEqualTo(1000);
+    }
+
+    @Test
     void aPeerIsFoundByAName() throws Exception {
         begin("localhost:" + server.getPort());
         awaitReachable();

@@ -1,0 +1,130 @@
+package dev.quorate.core;
+
+import static dev.quorate.core.ClientCalls.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket.BlindWrites;
+import dev.quorate.simulation.world.SimMessage;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which owners get a write at once, and which with a later message. */
+class SpareOwnersTest {
+    private final ManualCluster cluster = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
+    private final NodeId first = cluster.owners("k").get(0);
+    private final NodeId second = cluster.owners("k").get(1);
+    private final NodeId third = cluster.owners("k").get(2);
+
+    @BeforeEach
+    void settle() {
+        cluster.pass(Duration.ofSeconds(40));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 1", "3, 2"})
+    void aWriteGoesAtOnceToItsQuorumAndAtLeastToAMajority(int w, int peersAtOnce) {
+        ClientCalls.begun(cluster.write(first, ClientCalls.withW("k", "v", "id", 1, w)));
+
+        assertThat(receivers(false)).hasSize(peersAtOnce);
+        assertThat(receivers(true)).hasSize(2 - peersAtOnce);
+    }
+
+    @Test
+    void theAnswerDoesNotWaitForTheSpareOwner() {
+        cluster.hold(SimMessage::deferred);
+
+        var put = ClientCalls.write(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
+
+        assertThat(answer(put).report().acknowledged()).containsExactlyInAnyOrder(first, second);
+    }
+
+    @Test
+    void theSpareOwnerCountsIfANeededOneIsSilent() {
+        cluster.hold(message -> message.to().equals(second));
+
+        var put = ClientCalls.write(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
+
+        assertThat(answer(put).report().acknowledged()).containsExactlyInAnyOrder(first, third);
+    }
+
+    @Test
+    void theReadsAndWritesOfAMomentHaveOneSpareOwner() {
+        for (int key = 0; key < 50; key++) {
+            ClientCalls.begun(cluster.write(first, ManualCluster.put("written" + key, "v", Bytes.EMPTY)));
+            ClientCalls.begun(cluster.get(first, "read" + key, 2));
+        }
+
+        assertThat(receivers(false)).hasSize(1);
+        assertThat(receivers(true)).hasSize(1).doesNotContainAnyElementsOf(receivers(false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1", "2"})
+    void nothingIsDeferredWhileAnOwnerLimps(int position) {
+        cluster.node(cluster.owners("k").get(position)).storage.fill(true);
+        cluster.pass(Duration.ofSeconds(2));
+        cluster.node(cluster.owners("k").get(position)).storage.fill(false);
+        cluster.pass(Duration.ofSeconds(2));
+
+        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+
+        assertThat(receivers(false)).containsExactlyInAnyOrder(second, third);
+    }
+
+    @Test
+    void nothingIsDeferredIfTheSpareOwnerStoresWritesMuchFaster() {
+        for (int write = 0; write < 10; write++) {
+            cluster.hold(message -> message.to().equals(second) && message.request() instanceof PeerRequest.Replicate);
+            ClientCalls.wrote(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
+            cluster.pass(Duration.ofMillis(10));
+            cluster.releaseAll();
+            cluster.pass(Duration.ofMillis(40));
+        }
+
+        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+
+        assertThat(receivers(false)).containsExactlyInAnyOrder(second, third);
+    }
+
+    @Test
+    void aRefusalOfTheNeededOwnerHurriesTheSpareOne() {
+        ClientCalls.wrote(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
+        assertThat(cluster.hurried()).isEmpty();
+
+        cluster.node(second).storage.fill(true);
+        ClientCalls.wrote(cluster, first, ManualCluster.put("k", "w", Bytes.EMPTY));
+
+        assertThat(cluster.hurried()).containsExactly(third);
+    }
+
+    @Test
+    void readsOfAllOwnersDoNotKeepTheWritesWithOnePeer() {
+        Set<NodeId> needed = new HashSet<>();
+        for (int key = 0; key < 100; key++) {
+            ClientCalls.begun(cluster.write(first, ManualCluster.put("k" + key, "v", Bytes.EMPTY)));
+            needed.addAll(receivers(false));
+            ClientCalls.begun(cluster.get(first, "k", 3));
+            cluster.pass(Duration.ofMillis(10));
+        }
+
+        assertThat(needed).containsExactlyInAnyOrder(second, third);
+    }
+
+    private List<NodeId> receivers(boolean deferred) {
+        return cluster.onTheWay().stream()
+                .filter(message -> message.isRequest() && message.request() instanceof PeerRequest.Keyed)
+                .filter(message -> message.deferred() == deferred)
+                .map(SimMessage::to)
+                .distinct()
+                .toList();
+    }
+}
