@@ -134,7 +134,10 @@ final class Pods implements AutoCloseable {
                 "env",
                 "-i",
                 "HOME=/nonexistent",
-                "PATH=/opt/bin:/usr/bin:/bin"));
+                "PATH=/opt/bin:/usr/bin:/bin",
+                // Nothing here is about speed, and new nodes share the machine with those of another test.
+                "KVCTL_TIMEOUT=30s",
+                "KVNODE_OPTS=" + System.getenv().getOrDefault("KVNODE_OPTS", "")));
         manifests.environment(name).forEach((variable, value) -> words.add(variable + "=" + value));
         words.addAll(List.of(command));
         return words;
