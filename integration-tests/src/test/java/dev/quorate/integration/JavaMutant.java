@@ -15,9 +15,17 @@ record JavaMutant(String file, String text, String replacement, Situation catchi
         return SdkMutant.listed("java", (parts, catching) -> new JavaMutant(parts[0], parts[1], parts[2], catching));
     }
 
+    /** The file without the mistake. Fails if it lacks the text. */
+    String source() throws IOException {
+        String source = Files.readString(SOURCES.resolve(file));
+        assertThat(source)
+                .withFailMessage("%s lacks the text of the mutant %s", file, this)
+                .contains(text);
+        return source;
+    }
+
     DriverProcess driver(Path work) throws IOException {
-        String original = Files.readString(SOURCES.resolve(file));
-        assertThat(original).contains(text);
+        String original = source();
         Path classes = Files.createTempDirectory(work, "mutant");
         Path source =
                 Files.writeString(classes.resolve(Path.of(file).getFileName()), original.replace(text, replacement));

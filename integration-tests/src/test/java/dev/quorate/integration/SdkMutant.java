@@ -46,14 +46,20 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, Situatio
                 .orElseThrow(() -> new IllegalArgumentException("no situation has a name that begins with: " + start));
     }
 
+    /** The file without the mistake, from the SDK in {@code folder}. Fails if it lacks the text. */
+    String sourceIn(Path folder) throws IOException {
+        String source = Files.readString(folder.resolve(file));
+        assertThat(source)
+                .withFailMessage("%s lacks the text of the mutant %s", file, this)
+                .contains(text);
+        return source;
+    }
+
     /** Starts a driver with the mistake. The SDK's copy in {@code work} is as it was afterwards. */
     DriverProcess driver(Path work) throws IOException, InterruptedException {
         Path copy = sdk.copyIn(work);
         Path source = copy.resolve(file);
-        String original = Files.readString(source);
-        assertThat(original)
-                .withFailMessage("%s lacks the text of the mutant %s", file, this)
-                .contains(text);
+        String original = sourceIn(copy);
         Files.writeString(source, original.replace(text, replacement));
         try {
             if (sdk == Sdk.GO) {
