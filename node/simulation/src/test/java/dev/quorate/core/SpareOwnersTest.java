@@ -6,20 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.Bucket.BlindWrites;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotTable;
 import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which owners get a write at once, and which with a later message. */
 class SpareOwnersTest {
-    private final ManualCluster cluster = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
+    private ManualCluster cluster = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
     private final NodeId first = cluster.owners("k").get(0);
     private final NodeId second = cluster.owners("k").get(1);
     private final NodeId third = cluster.owners("k").get(2);
@@ -80,8 +86,15 @@ class SpareOwnersTest {
         assertThat(receivers(false)).containsExactlyInAnyOrder(second, third);
     }
 
-    @Test
-    void nothingIsDeferredIfTheSpareOwnerStoresWritesMuchFaster() {
+    @ParameterizedTest
+    @ValueSource(strings = {"east", "west"})
+    void nothingIsDeferredIfTheSpareOwnerStoresWritesMuchFaster(String itsDatacenter) {
+        List<Member> members = Stream.of(first, second, third)
+                .sorted()
+                .map(id -> new Member(id, 1, id.equals(third) ? itsDatacenter : "east", "r" + id, "h" + id))
+                .toList();
+        cluster = new ManualCluster(RingState.of(SlotTable.of(1, 0, members, List.of(List.of(first, second, third)))));
+        settle();
         for (int write = 0; write < 10; write++) {
             cluster.hold(message -> message.to().equals(second) && message.request() instanceof PeerRequest.Replicate);
             ClientCalls.wrote(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
@@ -91,6 +104,34 @@ class SpareOwnersTest {
         }
 
         ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+
+        assertThat(receivers(false)).containsExactlyInAnyOrder(second, third);
+    }
+
+    @Test
+    void nothingIsDeferredIfTheOwnDiskIsSlowButDoesNotLimp() {
+        for (int write = 0; write < 100; write++) {
+            cluster.node(first).storage.holdSyncs();
+            ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+            cluster.pass(Duration.ofMillis(16));
+            cluster.node(first).storage.sync();
+            cluster.pass(Duration.ofMillis(1));
+        }
+        assertThat(cluster.node(first).core().shard().fitness().share()).isEqualTo(100);
+
+        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+
+        assertThat(receivers(false)).containsExactlyInAnyOrder(second, third);
+    }
+
+    /** The spare owner's call would time out, and the write would leave a hint. */
+    @Test
+    void nothingIsDeferredShortlyBeforeTheDeadline() {
+        ClientCalls.begun(cluster.node(first)
+                .core()
+                .router()
+                .write(ManualCluster.put("k", "v", Bytes.EMPTY), PeerTransport.DEFERRAL)
+                .toCompletableFuture());
 
         assertThat(receivers(false)).containsExactlyInAnyOrder(second, third);
     }

@@ -108,7 +108,7 @@ final class Round {
         timer = first < voters.size()
                 ? node.timers().after(local.config().hedgeAfter(), this::askRest)
                 : node.timers().after(patience, this::timeOut);
-        defers = kind == RoundKind.ACCEPT && node.peers().maySpare(voters, majority);
+        defers = kind == RoundKind.ACCEPT && node.peers().maySpare(voters, majority, 0);
         // The coordinator stores a state before any other owner can, and needs its own vote for it (consensus.md P4).
         // Each put has passed the stricter check for new values already.
         registers.voter.cast(request, hash, held, WriteKind.CLIENT_DELETE, reply -> heard(node.self(), reply));

@@ -121,6 +121,10 @@ public final class FitnessMonitor {
         return share.limps();
     }
 
+    long diskNanos() {
+        return delays.diskNanos();
+    }
+
     /** The listener runs on this loop. */
     public void onShareChange(Runnable listener) {
         shareListeners.add(listener);

@@ -77,6 +77,11 @@ public final class OwnerRanking {
         return monitor.share() == OwnerOrder.FULL_SHARE;
     }
 
+    /** The average wait for this node's log. */
+    public long ownSyncNanos() {
+        return monitor.diskNanos();
+    }
+
     /** The peers whose silence this loop notices without calling them. */
     public List<NodeId> watchedPeers() {
         return monitor.group();

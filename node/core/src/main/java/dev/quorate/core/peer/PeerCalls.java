@@ -163,16 +163,16 @@ public final class PeerCalls {
      * faster than a needed one.
      *
      * @param owners this node, and then its peers in the order of {@link #prefers}
+     * @param ownSyncNanos how long this node's syncs take, or 0 if no peer could stand in for it
      */
-    public boolean maySpare(List<NodeId> owners, int needed) {
+    public boolean maySpare(List<NodeId> owners, int needed, long ownSyncNanos) {
+        List<NodeId> neededPeers = owners.subList(1, Math.min(needed, owners.size()));
         for (int place = 1; place < owners.size(); place++) {
             if (!isFit(owners.get(place))) {
                 return false;
             }
-            for (int before = 1; place >= needed && before < needed; before++) {
-                if (health.writesFaster(health.peer(owners.get(place)), health.peer(owners.get(before)))) {
-                    return false;
-                }
+            if (place >= needed && health.writesFaster(health.peer(owners.get(place)), neededPeers, ownSyncNanos)) {
+                return false;
             }
         }
         return true;

@@ -43,7 +43,7 @@ final class PeerHealth {
     /** The state of one peer. */
     static final class Health {
         private final NodeId id;
-        private final PeerPace pace = new PeerPace();
+        private final PeerPace readPace = new PeerPace();
         private final PeerPace writePace = new PeerPace();
         final PeerLag lag = new PeerLag();
         /** As the peer has announced. */
@@ -66,7 +66,7 @@ final class PeerHealth {
         }
 
         private void interruptPaces() {
-            pace.interrupted();
+            readPace.interrupted();
             writePace.interrupted();
         }
 
@@ -170,9 +170,9 @@ final class PeerHealth {
     /** See {@link PeerPace#isPreferredTo}. Among equals, operations stay with one peer for a while, so that they share its messages. */
     boolean prefers(NodeId one, NodeId other) {
         comparedAtNanos = clock.nanos();
-        PeerPace first = peer(one).pace;
+        PeerPace first = peer(one).readPace;
         Health rival = peer(other);
-        PeerPace second = rival.pace;
+        PeerPace second = rival.readPace;
         // A peer on its ramp gets the keys that its share allows.
         boolean staysInTurn = one.equals(inTurn) && isTurnRunning() && rival.share == OwnerOrder.FULL_SHARE;
         return staysInTurn
@@ -180,16 +180,22 @@ final class PeerHealth {
                 : first.isPreferredTo(second, comparedAtNanos);
     }
 
-    /** Whether the one peer stores writes much faster than the other. Call right after the peers were ordered, since it does not read the clock. */
-    boolean writesFaster(Health one, Health other) {
-        return one.writePace.isPreferredTo(other.writePace, comparedAtNanos);
+    /** Whether the peer stores writes much faster than one of the others, or than this node, whose syncs take so long. */
+    boolean writesFaster(Health one, List<NodeId> others, long ownSyncNanos) {
+        long nowNanos = clock.nanos();
+        for (NodeId other : others) {
+            if (one.writePace.isPreferredTo(peer(other).writePace, nowNanos)) {
+                return true;
+            }
+        }
+        return one.writePace.isMuchFasterThan(ownSyncNanos, nowNanos);
     }
 
     private boolean isTurnRunning() {
         return inTurn != null && comparedAtNanos - turnBeganNanos < TURN_NANOS;
     }
 
-    /** The request that has just gone out was not deferred. */
+    /** Times a request that has just gone out and was not deferred. It gives the turn to its peer, unless one is running. */
     void awaited(Health peer, long operationId, PeerRequest request) {
         boolean reads = request instanceof PeerRequest.Read || request instanceof PeerRequest.QueryPage;
         boolean writes = request instanceof PeerRequest.Replicate sent && sent.cause() == PeerRequest.Cause.CLIENT
@@ -198,8 +204,8 @@ final class PeerHealth {
             inTurn = peer.id;
             turnBeganNanos = comparedAtNanos;
         }
-        if (reads && !peer.pace.isTiming()) {
-            peer.pace.time(operationId, clock.nanos());
+        if (reads && !peer.readPace.isTiming()) {
+            peer.readPace.time(operationId, clock.nanos());
         } else if (writes && !peer.writePace.isTiming()) {
             peer.writePace.time(operationId, clock.nanos());
         }
@@ -220,7 +226,7 @@ final class PeerHealth {
         Check.state(peer.outstanding > 0, "more calls to a peer ended than began");
         peer.outstanding--;
         heard(peer);
-        peer.pace.answered(operationId, reply, peer.heardAtNanos);
+        peer.readPace.answered(operationId, reply, peer.heardAtNanos);
         peer.writePace.answered(operationId, reply, peer.heardAtNanos);
     }
 
@@ -237,7 +243,7 @@ final class PeerHealth {
 
     void timedOut(Health peer, long operationId) {
         gaveUp(peer);
-        peer.pace.timedOut(operationId, clock.nanos());
+        peer.readPace.timedOut(operationId, clock.nanos());
         peer.writePace.timedOut(operationId, clock.nanos());
     }
 

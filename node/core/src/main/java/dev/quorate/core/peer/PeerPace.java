@@ -63,7 +63,11 @@ final class PeerPace {
 
     /** Whether an operation should ask this peer before the other. If neither is preferred, the order of the row decides. */
     boolean isPreferredTo(PeerPace other, long nowNanos) {
-        return other.expectedNanos(nowNanos) > 2 * expectedNanos(nowNanos) + MARGIN_NANOS;
+        return isMuchFasterThan(other.expectedNanos(nowNanos), nowNanos);
+    }
+
+    boolean isMuchFasterThan(long otherNanos, long nowNanos) {
+        return otherNanos > 2 * expectedNanos(nowNanos) + MARGIN_NANOS;
     }
 
     /** The unanswered request counts too, so that a pause of the peer shows before it is over. */

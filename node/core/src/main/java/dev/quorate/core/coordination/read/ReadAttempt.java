@@ -240,7 +240,9 @@ final class ReadAttempt {
     private void call(NodeId replica, int position, @Nullable NodeId standingFor) {
         Duration left = node.timeUntil(deadlineNanos);
         PeerRequest request = new PeerRequest.Read(key, standingFor, rowEpoch, null, command.touchSeconds() > 0);
-        node.peers().call(replica, request, left, phase.isFinished(), new PeerCalls.Waiter() {
+        // No client waits for a read that only compares.
+        boolean deferred = phase.isFinished();
+        node.peers().call(replica, request, left, deferred, new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
                 ReadAttempt.this.answered(replica, position, reply);

@@ -121,7 +121,7 @@ public final class ReadCoordinator {
             return 0;
         }
         List<NodeId> ordered = reachableInOrder(key, owners);
-        if (ordered.size() < owners.size() || !local.node().peers().maySpare(ordered, needed)) {
+        if (ordered.size() < owners.size() || !local.node().peers().maySpare(ordered, needed, ranking.ownSyncNanos())) {
             return 0;
         }
         int spare = 0;

@@ -13,6 +13,7 @@ import dev.quorate.core.operation.Report;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.replica.HintKeeper;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * hint. Confined to the event loop.
  */
 final class WriteFanOut {
+    /** With less time left, a deferred request could time out, and leave a needless hint. */
+    private static final Duration LEAST_TIME_TO_DEFER = PeerTransport.DEFERRAL.multipliedBy(4);
+
     /** Receives each decision except to wait. */
     interface QuorumListener {
         void decided(WriteQuorum.WriteDecision decision);
@@ -279,7 +283,8 @@ final class WriteFanOut {
         // A majority judges plain and conditional writes, and a write with W=1 should not stay on one disk for longer.
         int needed = Math.max(quorum.required(), owners.size() / 2 + 1);
         // A joint quorum needs certain owners (rules.md H1).
-        spare = owns() && ownership.raiseOf(key) == null ? coordinator.reads.spareOwners(key, owners, needed) : 0;
+        boolean mayDefer = owns() && ownership.raiseOf(key) == null && left.compareTo(LEAST_TIME_TO_DEFER) >= 0;
+        spare = mayDefer ? coordinator.reads.spareOwners(key, owners, needed) : 0;
         boolean waits = false;
         for (Position position : positions()) {
             if (position.index != ownPosition) {
@@ -556,6 +561,7 @@ final class WriteFanOut {
                 return false;
             }
             askedUnderNewRow = true;
+            hurrySpareOwners();
             // Until the new row is known, this position counts as waiting for its owner.
             awaited = awaited.and(Awaited.OWNER);
             local.whole().fetchRing(refusing, this::askNewOwner);

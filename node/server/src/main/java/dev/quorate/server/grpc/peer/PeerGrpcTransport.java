@@ -56,7 +56,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
         this.requestsDeferred = metrics.counter(
                 "peer_requests_deferred_total",
-                "Requests that waited for a later message, since no client needed their answers");
+                "Requests that were allowed to wait for a later message, since no client needed their answers");
         this.answersCarried = metrics.counter("peer_answers_carried_total", "Answers sent in messages of requests");
         this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
         this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost without an orderly stop");
