@@ -7,6 +7,8 @@ import dev.quorate.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
@@ -23,31 +25,42 @@ record ColdStart(double startSeconds, List<Double> medians, List<Stretch> interv
     static final int WINDOW_SECONDS = 5;
 
     /** What was answered in one second, and the processor time of the nodes in it. */
-    record Second(Histogram response, long failed, long cpuMicros, long compilerMicros) {}
+    record Second(Histogram response, Map<String, Long> failures, long cpuMicros, long compilerMicros) {}
 
     /** Consecutive seconds as one. */
-    record Stretch(int seconds, long operations, long failed, Latencies response, long cpuMicros, long compilerMicros) {
+    record Stretch(
+            int seconds,
+            long operations,
+            SortedMap<String, Long> failures,
+            Latencies response,
+            long cpuMicros,
+            long compilerMicros) {
         static Stretch of(List<Second> seconds) {
             Histogram all = Recording.emptyHistogram();
             seconds.forEach(second -> all.add(second.response));
             return new Stretch(
                     seconds.size(),
                     all.getTotalCount(),
-                    seconds.stream().mapToLong(Second::failed).sum(),
+                    Recording.sum(seconds.stream().map(Second::failures)),
                     Latencies.of(all),
                     seconds.stream().mapToLong(Second::cpuMicros).sum(),
                     seconds.stream().mapToLong(Second::compilerMicros).sum());
         }
 
+        long failed() {
+            return failures.values().stream().mapToLong(Long::longValue).sum();
+        }
+
         double medianMicros() {
-            return operations > failed ? response.p50Micros() : Double.POSITIVE_INFINITY;
+            return operations > failed() ? response.p50Micros() : Double.POSITIVE_INFINITY;
         }
 
         JsonObject json() {
             JsonObject json = new JsonObject();
             json.addProperty("seconds", seconds);
             json.addProperty("operations", operations);
-            json.addProperty("failed", failed);
+            json.addProperty("failed", failed());
+            json.add("failures", Json.numbers(failures));
             json.add("responseMicros", response.json());
             json.addProperty("serverCpuMicros", cpuMicros);
             json.addProperty("compilerCpuMicros", compilerMicros);

@@ -10,6 +10,7 @@ import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -65,7 +66,14 @@ public final class ColdStartResult {
                                         .mapToLong(ColdStart::failed)
                                         .sum())
                         .of(sides)
+                + sides.stream().map(ColdStartResult::failures).collect(Collectors.joining())
                 + sides.stream().map(ColdStartResult::warning).collect(Collectors.joining());
+    }
+
+    private static String failures(Starts side) {
+        Map<String, Long> failures = Recording.sum(
+                side.each.stream().flatMap(start -> start.intervals().stream()).map(Stretch::failures));
+        return failures.isEmpty() ? "" : "Failures of " + side.name + ": " + failures + "\n";
     }
 
     private static String warning(Starts side) {

@@ -118,7 +118,10 @@ public record ColdStartTrial(Duration duration, double rate, int starts, Consume
             long cpu = nodes.cpuMicros();
             long compilers = nodes.compilerCpuMicros();
             taken.add(new Second(
-                    interval.response(), interval.failed(), cpu - cpuBefore, Math.max(0, compilers - compilersBefore)));
+                    interval.response(),
+                    interval.failures(),
+                    cpu - cpuBefore,
+                    Math.max(0, compilers - compilersBefore)));
             cpuBefore = cpu;
             compilersBefore = compilers;
         }

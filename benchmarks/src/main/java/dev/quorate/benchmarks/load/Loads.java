@@ -61,6 +61,11 @@ public final class Loads {
         Measurement.take(load, servers, warmUp);
         Measurement measurement = Measurement.take(load, servers, duration);
         load.stop();
+        // A timeout can be longer than the measurement, and would never count without this.
+        load.recording()
+                .take()
+                .failures()
+                .forEach((reason, count) -> measurement.failures().merge(reason, count, Long::sum));
         return measurement;
     }
 

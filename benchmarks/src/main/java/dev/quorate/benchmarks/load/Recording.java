@@ -98,4 +98,11 @@ public final class Recording {
         }
         return new Interval(service.getIntervalHistogram(), response.getIntervalHistogram(), taken);
     }
+
+    /** Adds failures up by reason. */
+    static SortedMap<String, Long> sum(Stream<? extends Map<String, Long>> failures) {
+        SortedMap<String, Long> all = new TreeMap<>();
+        failures.forEach(some -> some.forEach((reason, count) -> all.merge(reason, count, Long::sum)));
+        return all;
+    }
 }

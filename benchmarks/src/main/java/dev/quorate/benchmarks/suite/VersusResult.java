@@ -136,6 +136,9 @@ record VersusResult(List<Row> rows) {
         for (Row row : rows) {
             for (Sample turn : build.apply(row)) {
                 turn.failures.forEach((reason, count) -> counts.merge(row.name() + " " + reason, count, Long::sum));
+                if (turn.throughput == 0) {
+                    counts.merge(row.name() + " STALLED_TURN", 1L, Long::sum);
+                }
             }
         }
         return counts;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.quorate.benchmarks.load.ColdStart.Second;
 import dev.quorate.benchmarks.load.ColdStartResult.Starts;
 import java.util.List;
+import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class ColdStartTest {
                     if (digit != '0') {
                         response.recordValueWithCount((digit - '0') * 1_000_000L, 100);
                     }
-                    return new Second(response, digit == '0' ? 100 : 0, 50_000, 10_000);
+                    return new Second(response, digit == '0' ? Map.of("OVERLOADED", 100L) : Map.of(), 50_000, 10_000);
                 })
                 .toList();
     }
@@ -67,6 +68,13 @@ class ColdStartTest {
                         "| 15 to 20 s | 100 | 2.00 | 2.0 | 500 | 20 % |",
                         "| Theirs | 3.0 | 8 | 0.50 | 1.0 | 1.00 | 0 |",
                         "warning: Ours was still compiling");
+    }
+
+    @Test
+    void theReportNamesTheReasonsOfFailures() {
+        assertThat(report(start("00222222", ""), start("22222222", "")))
+                .contains("Failures of Ours: {OVERLOADED=200}")
+                .doesNotContain("Failures of Theirs");
     }
 
     @Test

@@ -38,6 +38,15 @@ class VersusResultTest {
     }
 
     @Test
+    void aTurnWithoutAnAnswerCountsAsAFailure() {
+        VersusResult result = result(1000).emptyCopy();
+        result.rows().get(0).ours().add(turn(0, 0, 0, 0));
+        result.rows().get(0).theirs().add(turn(1000, 400, 4000, 0));
+
+        assertThat(result.text()).contains("Failed operations: 1;", "STALLED_TURN=1}, the other none");
+    }
+
+    @Test
     void atTheMaximumTheReportHasTheThroughput() {
         assertThat(result(0).text())
                 .contains("95/5|2,500|2.000 +- 2.773|0.500 +- 0.000|", "|all| |2.000 +- 2.773|0.500 +- 0.000|");
