@@ -380,7 +380,12 @@ kvnode_flags() {
     version_flags
     modest_compilers
     # A node runs well over a thousand hot methods, none of which dominates. Copying fewer of them into their callers shortens its slow start.
+    # Of two values for InlineSmallCode, the JVM takes the last.
     flags="$flags -XX:InlineSmallCode=500 -XX:FreqInlineSize=120"
+    # Interpreted code is slowest, and code that gathers a profile comes next. So a method is compiled after a third of the usual calls, and gathers its profile
+    # only once the optimising compiler has time for it. A fresh node then refuses fewer calls.
+    flags="$flags -XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3CompileThreshold=500"
+    flags="$flags -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0"
     # Memory tables, the index of request ids and the leaves of the hash tree are read in random order, which mostly costs the look-up of the page.
     case $(cat /sys/kernel/mm/transparent_hugepage/enabled 2>/dev/null) in
     *'[madvise]'* | *'[always]'*) flags="$flags -XX:+UseTransparentHugePages" ;;
