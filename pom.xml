@@ -114,6 +114,9 @@
     <all.tags>any() | none()</all.tags>
     <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
     <seeds.factor>0.1</seeds.factor>
+    <!-- What the profiles full and foreground run. -->
+    <full.seeds.factor>0.3</full.seeds.factor>
+    <full.it.tags>!extended</full.it.tags>
     <!-- For modules whose unit tests mostly wait. FreePorts has ports for at most three. -->
     <test.forks>3</test.forks>
     <it.forks>2</it.forks>
@@ -461,13 +464,13 @@
         <it.tags>${all.tags}</it.tags>
       </properties>
     </profile>
-    <!-- All tests, the check of the format, and static analysis, which takes several times as long as compiling. -->
+    <!-- The tests that fit into the time of CI, the check of the format, and static analysis, which takes several times as long as compiling. -->
     <profile>
       <id>full</id>
       <properties>
         <test.tags>${all.tags}</test.tags>
-        <seeds.factor>1</seeds.factor>
-        <it.tags>${all.tags}</it.tags>
+        <seeds.factor>${full.seeds.factor}</seeds.factor>
+        <it.tags>${full.it.tags}</it.tags>
       </properties>
       <build>
         <plugins>
@@ -548,6 +551,15 @@
       <properties>
         <!-- The build in the background uses the idle time, and a third JVM would only add its own start. -->
         <test.forks>2</test.forks>
+        <test.tags>${all.tags}</test.tags>
+        <seeds.factor>${full.seeds.factor}</seeds.factor>
+        <it.tags>${full.it.tags}</it.tags>
+      </properties>
+    </profile>
+    <!-- All tests, with all their seeds. -->
+    <profile>
+      <id>extended</id>
+      <properties>
         <test.tags>${all.tags}</test.tags>
         <seeds.factor>1</seeds.factor>
         <it.tags>${all.tags}</it.tags>

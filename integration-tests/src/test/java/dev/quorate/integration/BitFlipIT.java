@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A disk with silent errors: bits of stored records change while their node is down. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Extended
 final class BitFlipIT {
     private static final int KEYS = 60;
     private static final int DAMAGED = 12;

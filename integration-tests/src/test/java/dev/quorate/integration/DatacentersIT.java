@@ -103,6 +103,7 @@ final class DatacentersIT {
     }
 
     @Test
+    @Extended
     void aClusterOfTheFormerReleaseKeepsItsKeysBeforeAndAfterTheNextPlan() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         try (Cluster cluster = Cluster.prepare(

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code kvctl dev up --clusters}, with the launchers and jars of this build. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
+@Extended
 final class DevLinksIT {
     @TempDir
     private Path folder;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests and commands of docs/testing-applications.md, each with a node of its own from {@code kvctl dev run}. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
 final class DevRunPageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 

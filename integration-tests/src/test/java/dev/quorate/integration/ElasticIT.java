@@ -127,6 +127,7 @@ final class ElasticIT {
     }
 
     @Test
+    @Extended
     void aTransferWhoseTwoNodesAreKilledContinuesWhereItWas() throws Exception {
         ClusterPlan plan = ClusterPlan.of(3, Trial.SEED)
                 .withSlots(SLOTS_OF_ONE_MOVE)

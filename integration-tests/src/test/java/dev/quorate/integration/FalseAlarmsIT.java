@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Founding, a rolling restart and a restart of all nodes give an operator nothing to worry about, and a crash does. */
 @EnabledOnOs(OS.LINUX)
+@Extended
 class FalseAlarmsIT {
     /** The alerts that fire without a delay, or would never end, rest on these. alerts.test.yaml has the course of a rolling restart. */
     private static final List<String> ZERO = List.of(

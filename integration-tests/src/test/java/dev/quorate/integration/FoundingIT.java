@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The one way into a cluster: the same words on every machine, and {@code cluster init} once. Only Linux has all of 127.0.0.0/8 on loopback. */
 @EnabledOnOs(OS.LINUX)
+@Extended
 class FoundingIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 

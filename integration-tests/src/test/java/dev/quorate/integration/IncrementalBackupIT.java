@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Extended
 final class IncrementalBackupIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("backup.full") ? 1_000_000 : 5_000);
     private static final int IN_FLIGHT = Boolean.getBoolean("backup.full") ? 1_000 : 64;

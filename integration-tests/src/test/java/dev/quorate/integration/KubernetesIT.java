@@ -98,6 +98,7 @@ final class KubernetesIT {
     }
 
     @Test
+    @Extended
     void thePodsFoundAClusterRestartAndGrow() throws Exception {
         assumeTrue(
                 shell(

@@ -204,6 +204,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Extended
     void anUpgradedClusterFillsAnEmptyOneOfAnotherShape() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         east = sites.found("east", NODES);
@@ -239,6 +240,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Extended
     void keysOfAWipedCoordinatorArrive() throws Exception {
         linkTwo(3, NODES);
         cut();
@@ -270,6 +272,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Extended
     void quietClustersSendNoRecordsAndCompareCheaply() throws Exception {
         linkTwo(NODES, NODES);
         Filling.write(TEST, east.cluster(), KEYS, VALUE);
@@ -330,6 +333,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Extended
     void aKeyThatIsTooLargeWaitsAloneAndIsNamed() throws Exception {
         east = sites.found("east", 1)
                 .edit("members:", "buckets: [{name: piles, id: 2, blindWrites: sibling}]\n$0")
@@ -377,6 +381,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Extended
     void aSlowLineAndASilentAddressDoNotStopALink() throws Exception {
         east = sites.found("east", 1)
                 .edit("members:", "replication: {maxRecord: 1MiB, maxSiblings: 7}\n$0")
@@ -410,6 +415,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Extended
     void aLostClusterOfAMeshIsFoundedAnew() throws Exception {
         linkTwo(NODES, NODES);
         Site north = sites.foundLike(east, "north", NODES).start();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Alone
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
+@Extended
 final class LivePageIT {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String NAME = "<img src=x onerror=alert(1)> &amp; ü";

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts from a copy that lacks a change and a delete, which only one other replica has. */
 @EnabledOnOs(OS.LINUX)
+@Extended
 class OldCopyIT {
     @Test
     void strictReadsNeverSeeTheCopy(@TempDir Path folder) throws Exception {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose certificates come from openssl: a root, an intermediate, and keys of RSA and ECDSA in the three encodings of PEM. */
 @EnabledOnOs(OS.LINUX)
+@Extended
 class OwnAuthorityIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/security.md");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Extended
 final class OwnProjectIT {
     private static final Path CHECKOUT = Path.of(System.getProperty("repository"));
     /** What this build has deployed to a folder. */

@@ -250,6 +250,7 @@ final class PolyglotIT {
 
     /** YCSB derives values from key and field, and verifies them on reads. */
     @Test
+    @Extended
     void ycsb() throws Exception {
         assertThat(ycsb("a", "-load")).isEqualTo(Map.of("INSERT OK", 200));
 

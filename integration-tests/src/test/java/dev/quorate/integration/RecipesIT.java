@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands and programs of docs/recipes.md and docs/query-recipes.md against three nodes. The assertions are in {@code src/test/python}. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
 final class RecipesIT {
     private static final String INSTALL = """
             python3 -m venv venv

@@ -151,6 +151,7 @@ final class RedisClientsIT {
     /** The control for the next test: a key has two values if the gateways give it different buckets. */
     @Order(3)
     @Test
+    @Extended
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
         buildChecker();
         List<String> urls = List.of(independent.url(1), single.url(0));
@@ -180,6 +181,7 @@ final class RedisClientsIT {
 
     @Order(4)
     @Test
+    @Extended
     void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
         buildChecker();
         System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);

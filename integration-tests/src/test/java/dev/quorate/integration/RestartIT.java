@@ -44,6 +44,7 @@ final class RestartIT {
     private Path folder;
 
     @Test
+    @Extended
     void acknowledgedWritesSurviveWhenEachNodeIsKilledInTurn() throws Exception {
         try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 7))) {
             try (Writers writers = new Writers(cluster)) {
@@ -110,6 +111,7 @@ final class RestartIT {
 
     /** A paused node keeps its connections and does not answer, like one in a long garbage collection or on a swapping machine. */
     @Test
+    @Extended
     void aPausedNodeDelaysRequestsOnlyBrieflyAndCatchesUp() throws Exception {
         try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 10))) {
             try (Writers writers = new Writers(cluster)) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The files of a node shrink by themselves when it holds less. Expiry waits for collection at its real times, so it needs {@code -Dlifecycle.full=true}. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Extended
 final class ReturnedSpaceIT {
     private static final int KEYS = 1000;
     private static final int IN_FLIGHT = 20;

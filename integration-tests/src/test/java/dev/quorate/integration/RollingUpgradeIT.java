@@ -47,6 +47,7 @@ final class RollingUpgradeIT {
 
     /** The cluster has TLS, a user and two event loops on each node. */
     @Test
+    @Extended
     void aClusterThatTheReleaseWithoutTypesFoundedGoesForwardAndBack() throws Exception {
         String previous = FormerRelease.WITHOUT_TYPES.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
@@ -143,6 +144,7 @@ final class RollingUpgradeIT {
 
     /** From the oldest release. Afterwards the cluster gets TLS, see {@link Securing}. */
     @Test
+    @Extended
     void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED));

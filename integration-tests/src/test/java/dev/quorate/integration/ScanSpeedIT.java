@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
 final class ScanSpeedIT {
     private static final String TEST = "ScanSpeedIT";
     private static final int KEYS = Integer.getInteger("keys", 5_000);

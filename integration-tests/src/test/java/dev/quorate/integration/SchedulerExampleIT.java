@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes {@code examples/scheduler} through signals, a pause, a killed node and wrong clocks. Each fault of a leader strikes in the middle of a run. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
 final class SchedulerExampleIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Map<String, Integer> SECONDS_OF_JOBS = Map.of("tick", 1, "report", 3);

@@ -139,6 +139,7 @@ final class SdkIT {
     }
 
     @TestFactory
+    @Extended
     Stream<DynamicTest> theSdksWithoutTypesAndTheirProgramsStillWork() throws Exception {
         FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_TYPES, folder.resolve("without-types"));
         Map<String, SdkDriver> of = new ConcurrentSkipListMap<>();
@@ -185,6 +186,7 @@ final class SdkIT {
     }
 
     @TestFactory
+    @Extended
     Stream<DynamicTest> theseSdksWorkWithThePreviousNodes() throws Exception {
         Situation refusal = Situation.of(
                 "Groups: a query of earlier nodes advises an upgrade",
@@ -224,6 +226,7 @@ final class SdkIT {
     }
 
     @TestFactory
+    @Extended
     Stream<DynamicTest> aClientWithoutOneOfItsRulesFails() throws IOException {
         MutantRuns runs = new MutantRuns(suite, threads, FULL);
         for (SdkMutant mutant : SdkMutant.all()) {
@@ -238,6 +241,7 @@ final class SdkIT {
     }
 
     @TestFactory
+    @Extended
     Stream<DynamicTest> aJavaClientWithoutOneOfItsRulesFails() throws IOException {
         MutantRuns runs = new MutantRuns(suite, threads, FULL);
         for (JavaMutant mutant : JavaMutant.all()) {

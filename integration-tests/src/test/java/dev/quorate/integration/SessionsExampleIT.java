@@ -72,6 +72,7 @@ final class SessionsExampleIT {
     }
 
     @Test
+    @Extended
     void everyLogoutEndsItsSessionAndNoCartLosesAnItem() throws Exception {
         try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));
                 SessionsShop shop = new SessionsShop(example(), cluster)) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real nodes scan, back up and drop a small bucket without reading the large one beside it. {@code -Dlifecycle.full=true} gives that 200,000 keys. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
 final class SmallBucketIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("lifecycle.full") ? 200_000 : 4_000);
     private static final int WRITES_AT_ONCE = 100;

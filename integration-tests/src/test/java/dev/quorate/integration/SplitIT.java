@@ -45,6 +45,7 @@ final class SplitIT {
 
     /** Each side gives its clients the addresses of its own proxies, which is possible only until the first change of the ring. */
     @Test
+    @Extended
     void clientsThatAreCutOffWithTheirSideContinueThere() throws Exception {
         ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(5, Trial.SEED)
                 .withPeersAndClientsProxied()

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two projects on one machine: a command in one folder never acts on the cluster of the other. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
+@Extended
 final class TwoFoldersIT {
     @TempDir
     private Path temporary;

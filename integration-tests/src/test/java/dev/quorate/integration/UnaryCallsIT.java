@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
 final class UnaryCallsIT {
     private static final HexFormat HEX = HexFormat.of();
     private static final String PLAIN = "identity x-trace 1";

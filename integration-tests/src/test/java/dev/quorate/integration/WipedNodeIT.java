@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Alone
+@Extended
 final class WipedNodeIT {
     private static final int SAMPLE = 1000;
     private static final int KEYS = Integer.getInteger("keys", 20_000);
