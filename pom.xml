@@ -442,28 +442,6 @@
         <test.locale>en_US.UTF-8</test.locale>
       </properties>
     </profile>
-    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console.
-         They may run for long or measure, so they have the optimising compiler. -->
-    <profile>
-      <id>named-tests</id>
-      <activation><property><name>test</name></property></activation>
-      <properties>
-        <test.quiet>false</test.quiet>
-        <test.tuning></test.tuning>
-        <test.tags>${all.tags}</test.tags>
-        <seeds.factor>1</seeds.factor>
-      </properties>
-    </profile>
-    <profile>
-      <id>named-integration-tests</id>
-      <activation><property><name>it.test</name></property></activation>
-      <properties>
-        <test.quiet>false</test.quiet>
-        <test.tuning></test.tuning>
-        <test.node.tuning></test.node.tuning>
-        <it.tags>${all.tags}</it.tags>
-      </properties>
-    </profile>
     <!-- The tests that fit into the time of CI, the check of the format, and static analysis, which takes several times as long as compiling. -->
     <profile>
       <id>full</id>
@@ -562,6 +540,28 @@
       <properties>
         <test.tags>${all.tags}</test.tags>
         <seeds.factor>1</seeds.factor>
+        <it.tags>${all.tags}</it.tags>
+      </properties>
+    </profile>
+    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console.
+         They may run for long or measure, so they have the optimising compiler. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <test.quiet>false</test.quiet>
+        <test.tuning></test.tuning>
+        <test.tags>${all.tags}</test.tags>
+        <seeds.factor>1</seeds.factor>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <test.quiet>false</test.quiet>
+        <test.tuning></test.tuning>
+        <test.node.tuning></test.node.tuning>
         <it.tags>${all.tags}</it.tags>
       </properties>
     </profile>
