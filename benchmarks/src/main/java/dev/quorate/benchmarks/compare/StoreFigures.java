@@ -3,6 +3,7 @@ package dev.quorate.benchmarks.compare;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.report.Spread;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The turns of one store, as {@link Contender#json} saves them. Reports are made from this form alone, so a saved run gives the same ones. */
@@ -97,17 +97,8 @@ record StoreFigures(String name, String setting, String durability, String promi
         return turns.stream().mapToDouble(figure).sum();
     }
 
-    /** Turn by turn. A turn without an answer has no figures, so its pair is left out; empty if none remains. */
     Optional<Ratio> to(StoreFigures other, ToDoubleFunction<Sample> figure) {
-        List<Double> ratios = ratios(other, figure);
-        return ratios.isEmpty() ? Optional.empty() : Optional.of(Ratio.of(ratios));
-    }
-
-    private List<Double> ratios(StoreFigures other, ToDoubleFunction<Sample> figure) {
-        return IntStream.range(0, turns.size())
-                .mapToObj(turn -> figure.applyAsDouble(turns.get(turn)) / figure.applyAsDouble(other.turns.get(turn)))
-                .filter(ratio -> ratio > 0 && Double.isFinite(ratio))
-                .toList();
+        return Ratio.ofAnsweredTurns(turns, other.turns, figure);
     }
 
     /** The widest margin of the first store's ratios to the others that {@code --margin} applies to; infinite if one rests on less than two rounds. */
@@ -119,12 +110,7 @@ record StoreFigures(String name, String setting, String durability, String promi
         for (String workload : Set.copyOf(first.schedule())) {
             for (StoreFigures peer : stores.subList(1, stores.size())) {
                 for (ToDoubleFunction<Sample> figure : figures) {
-                    List<Double> ratios = first.in(workload).ratios(peer.in(workload), figure);
-                    widest = Math.max(
-                            widest,
-                            ratios.size() < 2
-                                    ? Double.POSITIVE_INFINITY
-                                    : Ratio.of(ratios).error());
+                    widest = Math.max(widest, Ratio.margin(first.in(workload).turns, peer.in(workload).turns, figure));
                 }
             }
         }
@@ -137,19 +123,11 @@ record StoreFigures(String name, String setting, String durability, String promi
         return with(turns.subList(turns.size() - round, turns.size())).to(with(turns.subList(0, round)), figure);
     }
 
-    /** By reason. A turn without any answer counts as one too, since no ratio shows it. */
     SortedMap<String, Long> failures() {
-        SortedMap<String, Long> all = new TreeMap<>();
-        for (Sample turn : turns) {
-            turn.failures.forEach((reason, count) -> all.merge(reason, count, Long::sum));
-            if (turn.throughput == 0) {
-                all.merge("STALLED_TURN", 1L, Long::sum);
-            }
-        }
-        return all;
+        return Failures.sum(turns.stream().map(turn -> Failures.ofTurn(turn.failures, turn.throughput)));
     }
 
     long failed() {
-        return failures().values().stream().mapToLong(Long::longValue).sum();
+        return Failures.total(failures());
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.benchmarks.compare;
 
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Margin;
@@ -149,7 +150,7 @@ record StoreTurns(List<Contender> contenders, List<Workload> workloads, int inFl
         load.stop();
         // A timeout is longer than a turn, so it would never count without this.
         for (Recording.Interval outside : List.of(before, load.recording().take())) {
-            outside.failures().forEach((reason, count) -> measured.failures().merge(reason, count, Long::sum));
+            Failures.add(measured.failures(), outside.failures());
         }
         signal(List.of(each), "-STOP");
         long residentBytes = servers.residentBytes();

@@ -3,6 +3,7 @@ package dev.quorate.benchmarks.faults;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.benchmarks.report.Text;
@@ -14,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What a client noticed of one fault.
@@ -37,8 +38,7 @@ record LimpingRound(
         Map<TypeName, Latencies> latencies = new EnumMap<>(TypeName.class);
         during.forEach((type, interval) -> latencies.put(type, Latencies.of(interval.response())));
         Recording.Interval all = Recording.Interval.sum(during.values().stream());
-        SortedMap<String, Long> failures = new TreeMap<>(all.failures());
-        failedLater.forEach((reason, count) -> failures.merge(reason, count, Long::sum));
+        SortedMap<String, Long> failures = Failures.sum(Stream.of(all.failures(), failedLater));
         return new LimpingRound(fault, latencies, all.response().getTotalCount(), failures, status);
     }
 

@@ -4,6 +4,7 @@ import static dev.quorate.benchmarks.report.Text.format;
 
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.faults.OutageSecond.Stage;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.cli.terminal.Json;
@@ -76,7 +77,7 @@ record OutageRound(
     }
 
     long failures() {
-        return impact.failedBy.values().stream().mapToLong(Long::longValue).sum();
+        return Failures.total(impact.failedBy);
     }
 
     double replayRatio() {

@@ -41,14 +41,14 @@ record ColdStart(double startSeconds, List<Double> medians, List<Stretch> interv
             return new Stretch(
                     seconds.size(),
                     all.getTotalCount(),
-                    Recording.sum(seconds.stream().map(Second::failures)),
+                    Failures.sum(seconds.stream().map(Second::failures)),
                     Latencies.of(all),
                     seconds.stream().mapToLong(Second::cpuMicros).sum(),
                     seconds.stream().mapToLong(Second::compilerMicros).sum());
         }
 
         long failed() {
-            return failures.values().stream().mapToLong(Long::longValue).sum();
+            return Failures.total(failures);
         }
 
         double medianMicros() {

@@ -71,7 +71,7 @@ public final class ColdStartResult {
     }
 
     private static String failures(Starts side) {
-        Map<String, Long> failures = Recording.sum(
+        Map<String, Long> failures = Failures.sum(
                 side.each.stream().flatMap(start -> start.intervals().stream()).map(Stretch::failures));
         return failures.isEmpty() ? "" : "Failures of " + side.name + ": " + failures + "\n";
     }

@@ -62,10 +62,7 @@ public final class Loads {
         Measurement measurement = Measurement.take(load, servers, duration);
         load.stop();
         // A timeout can be longer than the measurement, and would never count without this.
-        load.recording()
-                .take()
-                .failures()
-                .forEach((reason, count) -> measurement.failures().merge(reason, count, Long::sum));
+        Failures.add(measurement.failures(), load.recording().take().failures());
         return measurement;
     }
 

@@ -75,7 +75,7 @@ public record Measurement(
     }
 
     public long failed() {
-        return failures.values().stream().mapToLong(Long::longValue).sum();
+        return Failures.total(failures);
     }
 
     /** Of the service time. */

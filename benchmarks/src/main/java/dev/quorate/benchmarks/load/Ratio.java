@@ -3,6 +3,7 @@ package dev.quorate.benchmarks.load;
 import static dev.quorate.benchmarks.report.Text.format;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -27,6 +28,28 @@ public record Ratio(double mean, double error) {
                 .mapToObj(turn -> Math.max(1, figure.applyAsDouble(turns.get(turn)))
                         / Math.max(1, figure.applyAsDouble(others.get(turn))))
                 .toList());
+    }
+
+    /** As {@link #byTurns}, but a turn without an answer has no figures, so its pair is left out; empty if none remains. */
+    public static <T> Optional<Ratio> ofAnsweredTurns(List<T> turns, List<T> others, ToDoubleFunction<T> figure) {
+        return ofAny(answered(turns, others, figure));
+    }
+
+    public static Optional<Ratio> ofAny(List<Double> ratios) {
+        return ratios.isEmpty() ? Optional.empty() : Optional.of(of(ratios));
+    }
+
+    /** The error of {@link #ofAnsweredTurns}; infinite if it rests on less than two pairs. */
+    public static <T> double margin(List<T> turns, List<T> others, ToDoubleFunction<T> figure) {
+        List<Double> ratios = answered(turns, others, figure);
+        return ratios.size() < 2 ? Double.POSITIVE_INFINITY : of(ratios).error();
+    }
+
+    private static <T> List<Double> answered(List<T> turns, List<T> others, ToDoubleFunction<T> figure) {
+        return IntStream.range(0, turns.size())
+                .mapToObj(turn -> figure.applyAsDouble(turns.get(turn)) / figure.applyAsDouble(others.get(turn)))
+                .filter(ratio -> ratio > 0 && Double.isFinite(ratio))
+                .toList();
     }
 
     public String text() {

@@ -61,13 +61,13 @@ public final class Recording {
             intervals.forEach(each -> {
                 sum.service.add(each.service);
                 sum.response.add(each.response);
-                each.failures.forEach((reason, count) -> sum.failures.merge(reason, count, Long::sum));
+                Failures.add(sum.failures, each.failures);
             });
             return sum;
         }
 
         public long failed() {
-            return failures.values().stream().mapToLong(Long::longValue).sum();
+            return Failures.total(failures);
         }
 
         /** The part of the operations that succeeded within this time from their intended start; 0 without operations. */
@@ -97,12 +97,5 @@ public final class Recording {
             }
         }
         return new Interval(service.getIntervalHistogram(), response.getIntervalHistogram(), taken);
-    }
-
-    /** Adds failures up by reason. */
-    static SortedMap<String, Long> sum(Stream<? extends Map<String, Long>> failures) {
-        SortedMap<String, Long> all = new TreeMap<>();
-        failures.forEach(some -> some.forEach((reason, count) -> all.merge(reason, count, Long::sum)));
-        return all;
     }
 }

@@ -4,6 +4,7 @@ import static dev.quorate.benchmarks.report.Text.decimal;
 import static dev.quorate.benchmarks.report.Text.format;
 
 import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.report.Latencies;
@@ -13,12 +14,12 @@ import dev.quorate.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The turns of two builds in the same cases and rounds, and their report. Either all cases have a fixed rate, or none has. */
 record VersusResult(List<Row> rows) {
@@ -68,8 +69,12 @@ record VersusResult(List<Row> rows) {
                     : what.subject().text() + ", " + what.operation() + ", " + decimal(rate) + " a second";
         }
 
-        Ratio ratio(ToDoubleFunction<Sample> figure) {
-            return Ratio.byTurns(ours, theirs, figure);
+        String ratio(ToDoubleFunction<Sample> figure) {
+            return orDash(Ratio.ofAnsweredTurns(ours, theirs, figure));
+        }
+
+        double margin(ToDoubleFunction<Sample> figure) {
+            return Ratio.margin(ours, theirs, figure);
         }
     }
 
@@ -96,18 +101,19 @@ record VersusResult(List<Row> rows) {
 
     double widestMargin() {
         return rows.stream()
-                .flatMap(row -> atRate()
-                        ? Stream.of(row.ratio(Sample::cpuMicros), row.ratio(Sample::p50Micros))
-                        : Stream.of(row.ratio(Sample::throughput)))
-                .mapToDouble(Ratio::error)
+                .mapToDouble(row -> atRate()
+                        ? Math.max(row.margin(Sample::cpuMicros), row.margin(Sample::p50Micros))
+                        : row.margin(Sample::throughput))
                 .max()
                 .orElseThrow();
     }
 
-    private Ratio overall(ToDoubleFunction<Sample> figure) {
-        return Ratio.of(IntStream.range(0, rounds())
-                .mapToObj(round -> Ratio.byTurns(inRound(Row::ours, round), inRound(Row::theirs, round), figure)
-                        .mean())
+    private Optional<Ratio> overall(ToDoubleFunction<Sample> figure) {
+        return Ratio.ofAny(IntStream.range(0, rounds())
+                .mapToObj(
+                        round -> Ratio.ofAnsweredTurns(inRound(Row::ours, round), inRound(Row::theirs, round), figure))
+                .flatMap(Optional::stream)
+                .map(Ratio::mean)
                 .toList());
     }
 
@@ -124,22 +130,15 @@ record VersusResult(List<Row> rows) {
     }
 
     private long failed() {
-        return Stream.of(failures(Row::ours), failures(Row::theirs))
-                .flatMap(counts -> counts.values().stream())
-                .mapToLong(Long::longValue)
-                .sum();
+        return Failures.total(failures(Row::ours)) + Failures.total(failures(Row::theirs));
     }
 
     /** By case and reason. */
     private SortedMap<String, Long> failures(Function<Row, List<Sample>> build) {
         SortedMap<String, Long> counts = new TreeMap<>();
         for (Row row : rows) {
-            for (Sample turn : build.apply(row)) {
-                turn.failures.forEach((reason, count) -> counts.merge(row.name() + " " + reason, count, Long::sum));
-                if (turn.throughput == 0) {
-                    counts.merge(row.name() + " STALLED_TURN", 1L, Long::sum);
-                }
-            }
+            Failures.sum(build.apply(row).stream().map(turn -> Failures.ofTurn(turn.failures, turn.throughput)))
+                    .forEach((reason, count) -> counts.merge(row.name() + " " + reason, count, Long::sum));
         }
         return counts;
     }
@@ -162,6 +161,10 @@ record VersusResult(List<Row> rows) {
         return failures.isEmpty() ? "none" : failures;
     }
 
+    private static String orDash(Optional<Ratio> ratio) {
+        return ratio.map(Ratio::text).orElse("-");
+    }
+
     private String tableAtMaximum() {
         boolean depthsDiffer =
                 rows.stream().map(row -> row.what.inFlight()).distinct().count() > 1;
@@ -173,13 +176,10 @@ record VersusResult(List<Row> rows) {
                 row.what.operation(),
                 depthsDiffer ? ", " + row.what.inFlight() + " in flight" : "",
                 Spread.median(row.ours, Sample::throughput),
-                row.ratio(Sample::throughput).text(),
-                row.ratio(Sample::cpuMicros).text())));
+                row.ratio(Sample::throughput),
+                row.ratio(Sample::cpuMicros))));
         return text
-                + format(
-                        "|all| |%s|%s|\n",
-                        overall(Sample::throughput).text(),
-                        overall(Sample::cpuMicros).text());
+                + format("|all| |%s|%s|\n", orDash(overall(Sample::throughput)), orDash(overall(Sample::cpuMicros)));
     }
 
     private String tableAtRate() {
@@ -195,7 +195,7 @@ record VersusResult(List<Row> rows) {
                 .column("Figure", "%s", line -> line.figure.name)
                 .column("This build", "%,.0f", line -> Spread.median(line.row.ours, line.figure.value))
                 .column("The other", "%,.0f", line -> Spread.median(line.row.theirs, line.figure.value))
-                .column("Ratio", "%s", line -> line.row.ratio(line.figure.value).text())
+                .column("Ratio", "%s", line -> line.row.ratio(line.figure.value))
                 .of(rows.stream()
                         .flatMap(row -> figures.stream().map(figure -> new Line(row, figure)))
                         .toList());
@@ -203,9 +203,10 @@ record VersusResult(List<Row> rows) {
 
     /** The ratio is that of the throughput, or at a fixed rate that of the nodes' processor time. */
     void addTo(JsonObject json) {
-        Ratio ratio = overall(atRate() ? Sample::cpuMicros : Sample::throughput);
-        json.addProperty(atRate() ? "cpuRatio" : "ratio", ratio.mean());
-        json.addProperty(atRate() ? "cpuError" : "error", ratio.error());
+        overall(atRate() ? Sample::cpuMicros : Sample::throughput).ifPresent(ratio -> {
+            json.addProperty(atRate() ? "cpuRatio" : "ratio", ratio.mean());
+            json.addProperty(atRate() ? "cpuError" : "error", ratio.error());
+        });
         json.addProperty("failed", failed());
         json.add("cases", Json.array(rows, row -> {
             JsonObject ofCase = new JsonObject();

@@ -5,12 +5,12 @@ import static dev.quorate.benchmarks.report.Text.span;
 
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.OwnNodesCommand;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.cli.terminal.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
@@ -32,13 +32,11 @@ public record WaveResult(
     }
 
     public SortedMap<String, Long> failures() {
-        SortedMap<String, Long> all = new TreeMap<>();
-        samples.forEach(sample -> sample.failures().forEach((reason, count) -> all.merge(reason, count, Long::sum)));
-        return all;
+        return Failures.sum(samples.stream().map(WaveSample::failures));
     }
 
     long failed() {
-        return failures().values().stream().mapToLong(Long::longValue).sum();
+        return Failures.total(failures());
     }
 
     double seconds() {

@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks.wave;
 
 import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.benchmarks.report.Text;
@@ -61,8 +62,7 @@ record WaveSample(
         JsonObject json = new JsonObject();
         json.addProperty("second", Math.round(to));
         json.addProperty("throughput", Math.round(throughput() * 10) / 10.0);
-        json.addProperty(
-                "failed", failures.values().stream().mapToLong(Long::longValue).sum());
+        json.addProperty("failed", Failures.total(failures));
         json.add("responseMicros", response.json());
         size.addTo(json);
         return json;

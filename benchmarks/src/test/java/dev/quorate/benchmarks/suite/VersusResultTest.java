@@ -46,6 +46,21 @@ class VersusResultTest {
         assertThat(result.text()).contains("Failed operations: 1;", "STALLED_TURN=1}, the other none");
     }
 
+    /** It has used no processor time for an operation, which would pass for a gain. */
+    @Test
+    void aTurnWithoutAnAnswerIsInNoRatio() {
+        VersusResult result = result(1000).emptyCopy();
+        result.add(result(1000));
+        result.rows().get(0).ours().add(turn(0, 0, 0, 0));
+        result.rows().get(0).theirs().add(turn(1000, 400, 4000, 0));
+        JsonObject json = new JsonObject();
+
+        result.addTo(json);
+
+        assertThat(json.get("cpuRatio").getAsDouble()).isCloseTo(0.5, within(1e-9));
+        assertThat(result.text()).contains("| 0.500 +- 0.000 |");
+    }
+
     @Test
     void atTheMaximumTheReportHasTheThroughput() {
         assertThat(result(0).text())
