@@ -147,6 +147,22 @@ class SpareOwnersTest {
         assertThat(cluster.hurried()).containsExactly(third);
     }
 
+    /** The write would otherwise wait until its coordinator has fetched the ring. */
+    @Test
+    void aRefusalForAnOutdatedRowHurriesTheSpareOwner() {
+        cluster = new ManualCluster(
+                RingState.of(SlotTable.of(1, 0, CoreNode.members(3), List.of(List.of(first, second, third)))));
+        settle();
+        cluster.commit(edit -> edit.setOwner(0, 1, second));
+        cluster.node(second).learnRing();
+        cluster.hold(message -> message.deferred() || !(message.request() instanceof PeerRequest.Keyed));
+
+        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+        cluster.deliver();
+
+        assertThat(cluster.hurried()).containsExactly(third);
+    }
+
     @Test
     void readsOfAllOwnersDoNotKeepTheWritesWithOnePeer() {
         Set<NodeId> needed = new HashSet<>();
