@@ -15,6 +15,9 @@ const (
 	// For connectPause after a connection that got no greeting, calls get its error at once. Otherwise each
 	// call would cost a node that cannot serve it a handshake.
 	connectPause = 50 * time.Millisecond
+
+	// rousePeriod is the longest time for which a call waits for a node without a timer of its own.
+	rousePeriod = 100 * time.Millisecond
 )
 
 // node is the client's view of one address: its health, and the attempts that wait for it. Attempts
@@ -29,6 +32,8 @@ type node struct {
 	down atomic.Bool
 	// alarm is closed and replaced to wake the calls that wait for a node that ails.
 	alarm atomic.Pointer[chan struct{}]
+	// rousing is nil unless a call has asked for it. It is closed with the alarm, and else after rousePeriod.
+	rousing atomic.Pointer[chan struct{}]
 	// reconnectAt is the earliest time for a connection that no call waits for.
 	reconnectAt atomic.Int64
 
@@ -73,6 +78,25 @@ func (n *node) isSilent(now time.Duration) bool {
 
 func (n *node) raiseAlarm() {
 	close(*n.alarm.Swap(new(make(chan struct{}))))
+	n.rouse(n.rousing.Load())
+}
+
+// nextRousing returns a channel that is closed at the next alarm, and at the latest after rousePeriod.
+func (n *node) nextRousing() <-chan struct{} {
+	for {
+		if rousing := n.rousing.Load(); rousing != nil {
+			return *rousing
+		}
+		if next := new(make(chan struct{})); n.rousing.CompareAndSwap(nil, next) {
+			time.AfterFunc(rousePeriod, func() { n.rouse(next) })
+		}
+	}
+}
+
+func (n *node) rouse(rousing *chan struct{}) {
+	if rousing != nil && n.rousing.CompareAndSwap(rousing, nil) {
+		close(*rousing)
+	}
 }
 
 // send queues an attempt, and starts a connection if there is none. It does not wait.

@@ -35,12 +35,31 @@ func (c *call) ask(ctx context.Context) outcome {
 	r.patientUntil = c.endOfPatience(r.began)
 	c.attempts++
 	r.first = c.launch(c.node, c.request)
+	if !c.node.isConnected() {
+		return r.await(ctx, nil, min(pingAfter, r.patientUntil.Sub(r.began)))
+	}
 
 	// The call sleeps until its node raises the alarm, so a healthy node costs it no wake-up.
-	alarm, delay := *c.node.alarm.Load(), r.patientUntil.Sub(r.began)
-	if !c.node.isConnected() {
-		alarm, delay = nil, min(delay, pingAfter)
+	alarm := c.node.alarm.Load()
+	if r.patientUntil.Sub(r.began) >= rousePeriod {
+		// Nearly every answer comes before the node rouses its calls, and then needs no timer of its own.
+		select {
+		case <-r.first.done:
+			if r.first.outcome.err == nil {
+				return r.won(r.first, nil)
+			}
+			r.failed(r.first.outcome)
+			return r.failure
+		case <-ctx.Done():
+		case <-c.node.nextRousing():
+		}
 	}
+	return r.await(ctx, *alarm, time.Until(r.patientUntil))
+}
+
+// await waits for the end of the round. It first looks at the attempts after the delay, or at the alarm.
+func (r *round) await(ctx context.Context, alarm <-chan struct{}, delay time.Duration) outcome {
+	c := r.call
 	timer := c.client.timers.Get().(*time.Timer)
 	defer c.client.timers.Put(timer)
 	defer timer.Stop()

@@ -2,6 +2,7 @@ package quorate
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -113,6 +114,24 @@ func TestAReadIsHedgedWhenItsNodeAnnouncesTheShareZero(t *testing.T) {
 		f.expectSeen("0", "1")
 		expectEqual(t, f.client.Counters.Retries.Load(), 1)
 	})
+}
+
+func TestAWaitEndsOnTimeWheneverTheNodeRousesItsCalls(t *testing.T) {
+	for _, timeout := range []time.Duration{rousePeriod / 2, 2 * rousePeriod, 3 * rousePeriod, 4 * patience} {
+		for _, pause := range []time.Duration{0, rousePeriod / 2, rousePeriod - ms, rousePeriod} {
+			t.Run(fmt.Sprint(timeout, " after ", pause), func(t *testing.T) {
+				inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+					f.pass(time.Second)
+					f.get()
+					f.pass(pause)
+					f.nodes[0].takes(time.Hour)
+					f.client.config.Timeout = timeout
+					expectEqual(t, f.get(), min(patience, timeout/2))
+					f.expectSeen("0", "0", "1")
+				})
+			})
+		}
+	}
 }
 
 func TestAHedgeNeedsBudgetAndStaysAtANodeThatAnswersPings(t *testing.T) {
