@@ -27,7 +27,7 @@ public final class ClientQueue {
     /** A loop that lacks processor time spends a sixth of its time or more on starts. Below a twentieth, it waits for something else. */
     private static final int SPARE_TIME_DIVISOR = 20;
 
-    /** For a queue that refuses operations, whose limit must not stay low merely because other clients use some of the loop. */
+    /** For a queue that keeps growing or refuses operations, whose limit must not stay low merely because other clients use some of the loop. */
     private static final int SPARE_TIME_DIVISOR_IN_NEED = 8;
 
     /** Where {@link ClientTurns} keeps a queue. */
@@ -49,6 +49,10 @@ public final class ClientQueue {
 
     private long waitingBytes;
     private boolean standing;
+
+    /** The most that has waited at the end of a round since the queue was empty. A client with a fixed number in flight seldom exceeds it. */
+    private long peakBytes;
+
     private long roundBeganNanos;
     private long startingBeforeRoundNanos;
 
@@ -87,7 +91,10 @@ public final class ClientQueue {
         waitingBytes += bytes;
         Check.state(waitingBytes >= 0, "more bytes left a queue than entered it");
         capacity.arrived(bytes);
-        standing &= waitingBytes > 0;
+        if (waitingBytes == 0) {
+            standing = false;
+            peakBytes = 0;
+        }
     }
 
     public long waitingBytes() {
@@ -117,7 +124,9 @@ public final class ClientQueue {
     public void ended(long tookNanos) {
         if (window.ended(tookNanos)) {
             long roundNanos = turns.clock.nanos() - roundBeganNanos;
-            int divisor = standing ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
+            boolean inNeed = standing || waitingBytes > peakBytes;
+            peakBytes = Math.max(peakBytes, waitingBytes);
+            int divisor = inNeed ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
             window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / divisor);
             beginRound();
         }

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a loop shares its time. Unless a test says otherwise, it can start 10,000 operations a second. */
 class ClientTurnsTest {
@@ -209,6 +212,43 @@ class ClientTurnsTest {
         loop.run(ofSeconds(2));
 
         assertThat(client.refused).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, 6000", "40, 3000", "100, 1500"})
+    void aConnectionAdaptsToSlowerReplicasBeforeItRefusesAnything(int replicasMillis, int perSecond) {
+        QueuedClient other = new QueuedClient(loop, "other");
+        other.sendSteadily(600, ofSeconds(8));
+        client.startCost = ofNanos(10_000);
+        client.sendSteadily(perSecond, ofSeconds(8));
+        loop.run(ofSeconds(1));
+        client.replicas = () -> ofMillis(replicasMillis);
+        loop.run(ofSeconds(8));
+
+        assertThat(client.refused).isZero();
+        assertThat(client.slowest()).isLessThan(ofMillis(10L * replicasMillis));
+    }
+
+    /** The loop has as much time as beside slow replicas, but the backlog of a neighbour with a fixed number in flight does not grow. */
+    @Test
+    void aBacklogThatDoesNotGrowKeepsTheLeastLimit() {
+        client.startCost = ofNanos(20_000);
+        client.sendSteadily(100, ofSeconds(1));
+        loop.run(ofSeconds(1));
+        long[] freeAtNanos = {0};
+        Duration[] longest = {Duration.ZERO};
+        client.replicas = () -> {
+            freeAtNanos[0] = Math.max(freeAtNanos[0], loop.nanos()) + 200_000;
+            Duration wait = ofNanos(freeAtNanos[0] - loop.nanos());
+            longest[0] = Collections.max(List.of(longest[0], wait));
+            return wait;
+        };
+        client.keepInFlight(2000);
+        loop.run(ofSeconds(1));
+        longest[0] = Duration.ZERO;
+        loop.run(ofSeconds(10));
+
+        assertThat(longest[0]).isLessThanOrEqualTo(ofNanos(OperationWindow.LEAST * 200_000));
     }
 
     @Test
