@@ -32,6 +32,9 @@ final class QueryIT {
     private static final int TOMBSTONES = Integer.getInteger("query.tombstones", 10_500);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+    /** The tombstones are in one slot, which a busy node moves at the throttle's minimum of 10,240 keys a second. */
+    private static final Duration THROTTLED_MOVE = Duration.ofSeconds(TOMBSTONES / 10_240);
+
     private static Cluster cluster;
 
     @BeforeAll
@@ -97,7 +100,10 @@ final class QueryIT {
             killed.start();
             ClusterNode joined = cluster.join(1);
             groups.allowDeletes();
-            new Changes("QueryIT", cluster).make("n4 joined", PATIENCE, List.of());
+            new Changes("QueryIT", cluster).make("n4 joined", PATIENCE.plus(THROTTLED_MOVE), List.of());
+            System.out.printf(
+                    "QueryIT: the throttle delayed the moves by %.1f s%n",
+                    sum("throttle_transfer_delay_seconds_total"));
             await("n4 answers queries").atMost(PATIENCE).until(() -> joined.metric("query_entries_read_total") > 0);
             groups.goOn("n4 has joined", PATIENCE);
 
