@@ -39,7 +39,8 @@ func (c *call) ask(ctx context.Context) outcome {
 		return r.await(ctx, nil, min(pingAfter, r.patientUntil.Sub(r.began)))
 	}
 
-	// The call sleeps until its node raises the alarm, so a healthy node costs it no wake-up.
+	// In this order, no alarm can come without closing rousing too.
+	rousing := c.node.nextRousing()
 	alarm := c.node.alarm.Load()
 	if r.patientUntil.Sub(r.began) >= rousePeriod {
 		// Nearly every answer comes before the node rouses its calls, and then needs no timer of its own.
@@ -51,7 +52,7 @@ func (c *call) ask(ctx context.Context) outcome {
 			r.failed(r.first.outcome)
 			return r.failure
 		case <-ctx.Done():
-		case <-c.node.nextRousing():
+		case <-rousing:
 		}
 	}
 	return r.await(ctx, *alarm, time.Until(r.patientUntil))
