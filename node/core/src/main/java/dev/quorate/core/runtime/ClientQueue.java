@@ -43,16 +43,13 @@ public final class ClientQueue {
     private final ClientTurns turns;
     private final Capacity capacity;
     private final OperationWindow window;
+    private final BacklogTrend backlog = new BacklogTrend();
     private final ArrayDeque<WaitingCall> calls = new ArrayDeque<>(2);
     /** Calls that wait for earlier ones of their kind to end, in their order. The streams of the connection go on meanwhile. */
     private final ArrayDeque<WaitingCall> overtaken = new ArrayDeque<>(0);
 
     private long waitingBytes;
     private boolean standing;
-
-    /** The most that has waited at the end of a round since the queue was empty. A client with a fixed number in flight seldom exceeds it. */
-    private long peakBytes;
-
     private long roundBeganNanos;
     private long startingBeforeRoundNanos;
 
@@ -91,9 +88,9 @@ public final class ClientQueue {
         waitingBytes += bytes;
         Check.state(waitingBytes >= 0, "more bytes left a queue than entered it");
         capacity.arrived(bytes);
-        if (waitingBytes == 0) {
-            standing = false;
-            peakBytes = 0;
+        standing &= waitingBytes > 0;
+        if (bytes < 0) {
+            backlog.left(waitingBytes);
         }
     }
 
@@ -124,9 +121,7 @@ public final class ClientQueue {
     public void ended(long tookNanos) {
         if (window.ended(tookNanos)) {
             long roundNanos = turns.clock.nanos() - roundBeganNanos;
-            boolean inNeed = standing || waitingBytes > peakBytes;
-            peakBytes = Math.max(peakBytes, waitingBytes);
-            int divisor = inNeed ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
+            int divisor = backlog.endRound() || standing ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
             window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / divisor);
             beginRound();
         }

@@ -215,18 +215,23 @@ class ClientTurnsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"15, 6000", "40, 3000", "100, 1500"})
-    void aConnectionAdaptsToSlowerReplicasBeforeItRefusesAnything(int replicasMillis, int perSecond) {
-        QueuedClient other = new QueuedClient(loop, "other");
-        other.sendSteadily(600, ofSeconds(8));
+    @CsvSource({"15, 6000, 1", "40, 3000, 1", "100, 1500, 1", "15, 6000, 600", "40, 3000, 100"})
+    void aConnectionAdaptsToSlowerReplicasBeforeItRefusesAnything(int replicasMillis, int perSecond, int perMessage) {
         client.startCost = ofNanos(10_000);
-        client.sendSteadily(perSecond, ofSeconds(8));
+        // The queue of an earlier burst must not hide a shorter one that grows.
+        client.send(10_000);
+        loop.run(ofSeconds(1));
+        client.forget();
+        new QueuedClient(loop, "other").sendSteadily(600, ofSeconds(8));
+        for (long sent = 0; sent < 8L * perSecond; sent += perMessage) {
+            client.sendMessageAfter(ofSeconds(sent).dividedBy(perSecond), perMessage);
+        }
         loop.run(ofSeconds(1));
         client.replicas = () -> ofMillis(replicasMillis);
         loop.run(ofSeconds(8));
 
         assertThat(client.refused).isZero();
-        assertThat(client.slowest()).isLessThan(ofMillis(10L * replicasMillis));
+        assertThat(client.answeredAfter).hasSize(8 * perSecond);
     }
 
     /** The loop has as much time as beside slow replicas, but the backlog of a neighbour with a fixed number in flight does not grow. */
@@ -243,7 +248,9 @@ class ClientTurnsTest {
             longest[0] = Collections.max(List.of(longest[0], wait));
             return wait;
         };
-        client.keepInFlight(2000);
+        client.keepInFlight(0);
+        client.sendMessageAfter(Duration.ZERO, 1000);
+        client.sendMessageAfter(Duration.ZERO, 1000);
         loop.run(ofSeconds(1));
         longest[0] = Duration.ZERO;
         loop.run(ofSeconds(10));

@@ -61,8 +61,20 @@ final class QueuedClient {
         loop.arrive(delay, () -> read(sentNanos));
     }
 
+    /** As on a stream, all operations of the message count as waiting until the last one has started. */
+    void sendMessageAfter(Duration delay, int operations) {
+        long sentNanos = loop.nanos() + delay.toNanos();
+        long bytes = (long) operations * ClientQueue.OPERATION_BYTES;
+        loop.arrive(delay, () -> {
+            queue.hold(bytes);
+            for (int number = 1; number <= operations; number++) {
+                queue.add(new Operation(sentNanos, number == operations ? bytes : 0));
+            }
+        });
+    }
+
     WaitingCall read(long sentNanos) {
-        Operation operation = new Operation(sentNanos);
+        Operation operation = new Operation(sentNanos, ClientQueue.OPERATION_BYTES);
         queue.hold(ClientQueue.OPERATION_BYTES);
         queue.add(operation);
         return operation;
@@ -84,12 +96,14 @@ final class QueuedClient {
 
     private final class Operation implements WaitingCall {
         private final long sentNanos;
+        private final long releasedBytes;
         private final long arrivedNanos = queue.arrivalNanos();
         private final @Nullable Duration ownTimeout = timeout;
         private final BooleanSupplier ownHold = heldBack;
         private boolean waiting = true;
 
-        Operation(long sentNanos) {
+        Operation(long sentNanos, long releasedBytes) {
+            this.releasedBytes = releasedBytes;
             this.sentNanos = sentNanos;
         }
 
@@ -143,7 +157,7 @@ final class QueuedClient {
 
         private void leave() {
             waiting = false;
-            queue.hold(-ClientQueue.OPERATION_BYTES);
+            queue.hold(-releasedBytes);
         }
     }
 }
