@@ -32,8 +32,8 @@ final class QueryIT {
     private static final int TOMBSTONES = Integer.getInteger("query.tombstones", 10_500);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    /** The tombstones are in one slot, which a busy node moves at the throttle's minimum of 10,240 keys a second. */
-    private static final Duration THROTTLED_MOVE = Duration.ofSeconds(TOMBSTONES / 10_240);
+    /** The tombstones are in one slot, whose pages move one after the other. So the time of a join grows with their number. */
+    private static final Duration MOVE_OF_TOMBSTONES = Duration.ofMillis(TOMBSTONES);
 
     private static Cluster cluster;
 
@@ -100,7 +100,7 @@ final class QueryIT {
             killed.start();
             ClusterNode joined = cluster.join(1);
             groups.allowDeletes();
-            new Changes("QueryIT", cluster).make("n4 joined", PATIENCE.plus(THROTTLED_MOVE), List.of());
+            new Changes("QueryIT", cluster).make("n4 joined", PATIENCE.plus(MOVE_OF_TOMBSTONES), List.of());
             System.out.printf(
                     "QueryIT: the throttle delayed the moves by %.1f s%n",
                     sum("throttle_transfer_delay_seconds_total"));
