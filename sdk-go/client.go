@@ -84,7 +84,7 @@ type Client struct {
 	lanes      lanes
 	contexts   contextCache
 
-	spareAttempts, timers sync.Pool
+	spareAttempts sync.Pool
 }
 
 // New creates a client. The client connects at its first call, so New succeeds while the cluster
@@ -98,7 +98,6 @@ func New(config Config) *Client {
 	c.leaseClock = c.moment
 	c.created, c.dialOptions = time.Now(), dialOptions(config.TLS)
 	c.spareAttempts.New = func() any { return &attempt{done: make(chan struct{}, 1)} }
-	c.timers.New = func() any { return time.NewTimer(time.Hour) }
 	c.lifetime, c.cancel = context.WithCancel(context.Background())
 	c.token.Store(new(trimToken(config.Token)))
 	c.ring.Store(newRing(c, nil, nil))

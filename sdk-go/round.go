@@ -61,10 +61,8 @@ func (c *call) ask(ctx context.Context) outcome {
 // await waits for the end of the round. It first looks at the attempts after the delay, or at the alarm.
 func (r *round) await(ctx context.Context, alarm <-chan struct{}, delay time.Duration) outcome {
 	c := r.call
-	timer := c.client.timers.Get().(*time.Timer)
-	defer c.client.timers.Put(timer)
+	timer := time.NewTimer(delay)
 	defer timer.Stop()
-	timer.Reset(delay)
 
 	for r.first != nil || r.hedge != nil {
 		select {
