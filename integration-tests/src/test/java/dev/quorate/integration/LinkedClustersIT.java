@@ -38,7 +38,7 @@ final class LinkedClustersIT {
     private static final String TEST = "LinkedClustersIT";
     private static final boolean FULL = Boolean.getBoolean("links.full");
     private static final int NODES = FULL ? 3 : 1;
-    private static final int WRITES_PER_SECOND = FULL ? 1_000 : 100;
+    private static final int WRITES_PER_SECOND = Integer.getInteger("links.rate", FULL ? 1_000 : 100);
     private static final int IN_FLIGHT = FULL ? 4_096 : Trial.IN_FLIGHT;
     private static final int KEYS = FULL ? 100_000 : 1_000;
     private static final String VALUE = "v".repeat(100);
