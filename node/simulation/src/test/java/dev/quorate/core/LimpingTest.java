@@ -19,6 +19,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -27,6 +28,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node concludes about itself, and what coordinators do while the first owner of a linearizable key is half alive. */
 class LimpingTest {
@@ -69,6 +72,49 @@ class LimpingTest {
 
         assertThat(answer(queued).report().coordinator()).isEqualTo(world.node(B).id);
         assertThat(values(after(50, get(A)))).containsExactly("queued");
+    }
+
+    /** The SDKs of 1.0.0 repeat a write after 500 ms of silence. Beside slow peers, a node takes longer than that to limp. */
+    @ParameterizedTest
+    @ValueSource(ints = {A, B, C, D})
+    void aRetryGetsTheOutcomeOfAFirstAttemptThatIsPassedOn(int retriedAt) {
+        world.node(A).storage.holdSyncs();
+        var first = after(50, send(A, create("new key", 1)));
+        var second = after(20, send(retriedAt, create("new key", 2)));
+        var third = send(retriedAt, create("new key", 3));
+        assertThat(first).isNotDone();
+
+        world.pass(Duration.ofMillis(300));
+
+        assertThat(answer(first).report().coordinator()).isEqualTo(world.node(B).id);
+        assertThat(answer(second).version()).isEqualTo(answer(first).version());
+        assertThat(answer(third).version()).isEqualTo(answer(first).version());
+        assertThat(values(second)).containsExactly("new");
+    }
+
+    @Test
+    void aRetryGetsTheRefusalOfAFirstAttemptThatIsPassedOn() {
+        world.node(A).storage.holdSyncs();
+        var first = after(50, send(A, create(KEY, 1)));
+
+        var retry = after(300, send(B, create(KEY, 2)));
+
+        assertThat(failure(first).kind()).isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+        assertThat(failure(retry).kind()).isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+    }
+
+    @Test
+    void aRetryDoesNotWaitAtAFitNodeWhoseFirstAttemptIsAtASilentOwner() {
+        world.node(A).storage.refuse(Storage.Pressure.OVERLOADED);
+        world.lose(message -> !message.isRequest()
+                && message.request() instanceof PeerRequest.ForwardWrite
+                && message.to().number() == A);
+        var first = after(10, send(A, create("new key", 1)));
+
+        var retry = after(10, send(C, create("new key", 2)));
+
+        assertThat(first).isNotDone();
+        assertThat(values(retry)).containsExactly("new");
     }
 
     @Test
@@ -251,6 +297,23 @@ class LimpingTest {
         world.pass(Duration.ofSeconds(60));
 
         assertThat(pings[0]).isBetween(60, 180);
+    }
+
+    /** A put with {@code if_absent} that asks for the siblings. */
+    private static ClientWrite create(String key, int attempt) {
+        return new ClientWrite(
+                "",
+                Bytes.utf8(key),
+                Bytes.utf8("new"),
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                true,
+                true,
+                Bytes.utf8("id"),
+                attempt,
+                null);
     }
 
     private void restartWithSlowDisks(int... nodes) {

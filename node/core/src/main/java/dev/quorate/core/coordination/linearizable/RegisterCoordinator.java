@@ -109,7 +109,57 @@ public final class RegisterCoordinator {
 
     public void write(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
         List<NodeId> owners = local.ownership().owners(command.key(), hash);
-        forwarder.writeInOrder(command, owners, timeout, (left, then) -> writeHere(command, hash, left, then), done);
+        if (command.attempt() > 1 || command.requestId().isEmpty()) {
+            forwarder.writeInOrder(
+                    command, owners, timeout, (left, then) -> writeHere(command, hash, left, then), done);
+            return;
+        }
+        FirstAttempt first = new FirstAttempt(command, hash);
+        forwarder.writeInOrder(command, owners, timeout, first, result -> {
+            first.end(result);
+            done.accept(result);
+        });
+    }
+
+    /**
+     * The first attempt of a client's write. If this node limps and passes it on, it stays under way in the ledger until the other owners have answered.
+     * Otherwise the retries that wait here could overtake it, and end with an unknown outcome (limping.md K5).
+     */
+    private final class FirstAttempt implements Forwarder.OwnTurn<WriteAnswer> {
+        private final WriteCommand command;
+        private final KeyHash hash;
+        private RequestLedger.@Nullable KnownWrite entry;
+
+        FirstAttempt(WriteCommand command, KeyHash hash) {
+            this.command = command;
+            this.hash = hash;
+        }
+
+        @Override
+        public void coordinate(Duration timeout, Consumer<Result<WriteAnswer>> done) {
+            if (entry == null && ledger.find(command, hash, local.nowSeconds()) == null) {
+                entry = ledger.open(command, hash);
+            }
+            if (entry == null) {
+                writeHere(command, hash, timeout, done);
+                return;
+            }
+            submit(command, hash, entry.fingerprint(), false, timeout, result -> {
+                // A fit node keeps its place in the order, so all retries would wait here, also for a frozen owner.
+                if (!wroteNothing(result) || !ranking.limps()) {
+                    end(result);
+                }
+                done.accept(result);
+            });
+        }
+
+        void end(Result<WriteAnswer> result) {
+            RequestLedger.KnownWrite open = entry;
+            entry = null;
+            if (open != null) {
+                close(open, result);
+            }
+        }
     }
 
     public void vote(PeerRequest.Vote request, KeyHash hash, Consumer<PeerReply> answer) {
@@ -180,14 +230,18 @@ public final class RegisterCoordinator {
             Duration timeout,
             Consumer<Result<WriteAnswer>> done) {
         submit(command, hash, entry.fingerprint(), inDoubt, timeout, result -> {
-            if (result instanceof Result.Answered<WriteAnswer> applied) {
-                entry.minted(RegisterState.dotOf(applied.answer().version()), CausalContext.EMPTY, Overwrite.UNKNOWN);
-            } else if (!wroteNothing(result)) {
-                entry.leftInDoubt();
-            }
-            ledger.close(entry, result);
+            close(entry, result);
             done.accept(result);
         });
+    }
+
+    private void close(RequestLedger.KnownWrite entry, Result<WriteAnswer> result) {
+        if (result instanceof Result.Answered<WriteAnswer> applied) {
+            entry.minted(RegisterState.dotOf(applied.answer().version()), CausalContext.EMPTY, Overwrite.UNKNOWN);
+        } else if (!wroteNothing(result)) {
+            entry.leftInDoubt();
+        }
+        ledger.close(entry, result);
     }
 
     private static boolean wroteNothing(Result<WriteAnswer> result) {
@@ -210,7 +264,9 @@ public final class RegisterCoordinator {
         DeadlineWheel.Handle timer = node.timers().after(timeout, () -> first.complete(unfinished));
         Watched.whenComplete(first, node.loop(), (earlier, never) -> {
             timer.cancel();
-            if (earlier != null && (earlier == unfinished || wroteNothing(earlier) && command.attempt() <= 2)) {
+            boolean succeeded = earlier instanceof Result.Answered<WriteAnswer> && !known.wasReadBy(command);
+            if (earlier != null
+                    && (succeeded || earlier == unfinished || wroteNothing(earlier) && command.attempt() <= 2)) {
                 done.accept(earlier);
             } else {
                 writeHere(command, hash, node.timeUntil(deadlineNanos), done);
