@@ -19,7 +19,9 @@
   <modules>
     <module>distribution/bom</module>
     <module>proto/kv</module>
+    <module>proto/peer</module>
     <module>proto</module>
+    <module>testing</module>
     <module>certificates</module>
     <module>node</module>
     <module>sdk-java</module>
@@ -106,8 +108,6 @@
     <test.node.tuning>-XX:TieredStopAtLevel=1</test.node.tuning>
     <!-- For tests that compute and allocate on one thread, and mind no pauses. Only Linux has huge pages. -->
     <test.throughput>-XX:+UseSerialGC -Xms512m -Xmn256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.throughput>
-    <!-- Tests choose their ports by it. As the whole value of a system property, Maven would replace the placeholder with nothing. -->
-    <test.fork>-Dfork=${surefire.forkNumber}</test.fork>
     <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full", and integration tests only if they are tagged "quick". -->
     <test.tags>!full</test.tags>
     <it.tags>quick</it.tags>
@@ -117,7 +117,7 @@
     <!-- What the profiles full and foreground run. -->
     <full.seeds.factor>0.3</full.seeds.factor>
     <full.it.tags>!extended</full.it.tags>
-    <!-- For modules whose unit tests mostly wait. FreePorts has ports for at most three. -->
+    <!-- For modules whose unit tests mostly wait. -->
     <test.forks>3</test.forks>
     <it.forks>2</it.forks>
     <!-- Further system properties, which the profile soak sets. -->
@@ -152,7 +152,9 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-kv</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -282,7 +284,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -297,7 +299,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>

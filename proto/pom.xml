@@ -10,13 +10,15 @@
   </parent>
   <artifactId>quorate-proto</artifactId>
   <name>Quorate protocol</name>
-  <description>All of quorate.*: quorate-proto-kv, and the Java classes for administration and between nodes.</description>
+  <description>All of quorate.*: quorate-proto-kv, quorate-proto-peer, and the Java classes for administration and backups.</description>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-kv</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-peer</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -51,7 +53,6 @@
               <includes>
                 <include>quorate/admin/**</include>
                 <include>quorate/backup/**</include>
-                <include>quorate/peer/**</include>
               </includes>
               <binaryMavenPlugins>
                 <binaryMavenPlugin>

@@ -21,6 +21,7 @@
     <dependencies>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-kv</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>quorate-proto-kv</artifactId>
   <name>Quorate protocol for clients</name>
-  <description>Java classes of quorate.kv.v1. Those for administration and between nodes are in quorate-proto.</description>
+  <description>Java classes of quorate.kv.v1. Those for administration and between nodes come with quorate-proto.</description>
   <dependencies>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

@@ -9,7 +9,7 @@ cli_jars="$home/cli/target"
 tools_jars="$home/benchmarks/target"
 server_jars="$home/node/server/target"
 options_folder="$home/node/server/src/main/conf"
-launcher_sources="pom.xml proto/kv/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
+launcher_sources="pom.xml proto/kv/pom.xml proto/peer/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
     node/simulation/pom.xml node/simulation/src/main node/server/pom.xml node/server/src/main/java
     node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main cli/pom.xml cli/src/main/java
     certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main redis/pom.xml redis/src/main"

@@ -3,10 +3,10 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.core.FreePorts;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.FreePorts;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;

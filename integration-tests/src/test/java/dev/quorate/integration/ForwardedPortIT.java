@@ -2,11 +2,11 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.FreePorts;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ScanEntry;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.quorate.cli.faults.Direction;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.faults.FaultProxy;
 import dev.quorate.cli.faults.Link;
-import dev.quorate.core.FreePorts;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

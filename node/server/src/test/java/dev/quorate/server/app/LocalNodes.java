@@ -1,6 +1,5 @@
 package dev.quorate.server.app;
 
-import dev.quorate.core.FreePorts;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
@@ -8,6 +7,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.testing.FreePorts;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
