@@ -10,4 +10,4 @@ import org.junit.jupiter.api.Tag;
 @Tag("alone")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@interface Alone {}
+public @interface Alone {}

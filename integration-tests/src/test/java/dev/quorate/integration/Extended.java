@@ -10,4 +10,4 @@ import org.junit.jupiter.api.Tag;
 @Tag("extended")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@interface Extended {}
+public @interface Extended {}

@@ -10,4 +10,4 @@ import org.junit.jupiter.api.Tag;
 @Tag("quick")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@interface Quick {}
+public @interface Quick {}

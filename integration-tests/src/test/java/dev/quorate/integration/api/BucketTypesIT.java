@@ -1,0 +1,248 @@
+package dev.quorate.integration.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.Versioned;
+import dev.quorate.sdk.WriteOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The bucket types on the cluster that users run: with rival clients, rights, backups and copies. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+final class BucketTypesIT {
+    private static final List<String> TYPES = List.of("latest", "linearizable", "counter", "set");
+    private static final WriteOptions FOR_A_DAY = WriteOptions.DEFAULT.withExpireAfter(Duration.ofDays(1));
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    private static Path folder;
+
+    private static Cluster cluster;
+    private static final List<QuorateClient> clients = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED));
+        TYPES.forEach(type -> create(type, type));
+        create("contested", "linearizable");
+        // A bucket that is created after a restore or a copy begins above their versions.
+        create("made-by-hand", "linearizable");
+        while (clients.size() < 8) {
+            clients.add(builder().build());
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        clients.forEach(QuorateClient::close);
+        cluster.close();
+    }
+
+    @Test
+    void eachRaceForANameHasOneWinnerAndSevenRefusals() {
+        for (int race = 0; race < 1000; race++) {
+            String key = "name-" + race;
+            List<CompletableFuture<String>> outcomes = clients.stream()
+                    .map(client -> client.bucket("contested", Codec.utf8())
+                            .putIfAbsentAsync(key, "mine")
+                            .handle((won, failure) -> failure == null ? "won" : reasonOf(failure)))
+                    .toList();
+
+            assertThat(outcomes.stream().map(CompletableFuture::join))
+                    .as(key)
+                    .containsOnlyOnce("won")
+                    .containsOnly("won", "PRECONDITION_FAILED");
+        }
+    }
+
+    @Test
+    void concurrentIncrementsGetEachNumberOnce() {
+        List<Long> numbers = new ArrayList<>();
+        for (int round = 0; round < 30; round++) {
+            List<CompletableFuture<Long>> calls = IntStream.range(0, 64)
+                    .mapToObj(user -> clients.get(user % clients.size())
+                            .bucket("contested")
+                            .incrementAsync("id", 1))
+                    .toList();
+            calls.forEach(call -> numbers.add(call.join()));
+        }
+
+        assertThat(numbers.stream().sorted().toList())
+                .isEqualTo(LongStream.rangeClosed(1, 30 * 64).boxed().toList());
+    }
+
+    @Test
+    void aKeyGoesOnWhenItsFirstOwnerIsKilled() throws Exception {
+        Bucket<String> contested = bucket("contested");
+        contested.increment("orphan", 7);
+        String owner = contested.owners("orphan").get(0);
+        ClusterNode first = cluster.nodes().stream()
+                .filter(node -> owner.endsWith(node.clientAddress()))
+                .findFirst()
+                .orElseThrow();
+
+        first.kill();
+        long killedNanos = System.nanoTime();
+        try {
+            assertThat(contested.get("orphan").value()).isEqualTo("7");
+            assertThat(contested.increment("orphan")).isEqualTo(8);
+            System.out.printf(
+                    "BucketTypesIT: a key was written %d ms after its first owner's end%n",
+                    (System.nanoTime() - killedNanos) / 1_000_000);
+        } finally {
+            first.start();
+            cluster.awaitReady();
+        }
+    }
+
+    @Test
+    void aReaderCanNeitherCountNorChangeASet() {
+        String token =
+                cluster.kvctl("user", "add", "reader", "--read", "*").out().strip();
+        await().atMost(PATIENCE)
+                .until(() ->
+                        cluster.nodes().stream().allMatch(node -> node.users().contains("reader")));
+
+        try (QuorateClient reader = builder().token(token).build()) {
+            assertThatThrownBy(() -> reader.bucket("counter").increment("guarded"))
+                    .extracting(BucketTypesIT::reasonOf)
+                    .isEqualTo("RIGHT_MISSING");
+            assertThatThrownBy(() -> reader.bucket("set").add("guarded", "item"))
+                    .extracting(BucketTypesIT::reasonOf)
+                    .isEqualTo("RIGHT_MISSING");
+            assertThat(reader.bucket("counter").get("guarded").isPresent()).isFalse();
+            assertThat(reader.bucket("set").members("guarded")).isEmpty();
+        }
+    }
+
+    @Test
+    void aRestoreKeepsTypesValuesAndExpiriesAndRaisesVersions() {
+        bucket("latest").put("saved", "new", FOR_A_DAY);
+        bucket("linearizable").put("saved", "holder", FOR_A_DAY);
+        bucket("counter").increment("saved", -41, FOR_A_DAY);
+        bucket("set").add("saved", "book", "pen");
+        bucket("set").updateSet("saved", List.of("offer"), List.of("pen"), FOR_A_DAY);
+        String backup = folder.resolve("backup").toString();
+        cluster.administer("backup", "create", backup);
+        long laterVersion =
+                bucket("linearizable").put("after the backup", "holder").version();
+
+        for (String type : TYPES) {
+            cluster.administer("backup", "restore", backup, "--bucket", type, "--as", "restored-" + type);
+            cluster.administer("backup", "restore", backup, "--bucket", type, "--as", "restored-" + type, "--resume");
+
+            assertThat(contents("restored-" + type, "saved")).isNotEmpty().isEqualTo(contents(type, "saved"));
+            assertThat(cluster.kvctl("bucket", "ls").out()).containsPattern("restored-" + type + " .* " + type);
+        }
+        assertThat(bucket("restored-linearizable").get("saved").version()).isGreaterThan(laterVersion);
+        assertThat(Path.of(backup, "backup.json")).content().contains("quorate.backup.v2");
+
+        assertRefused(
+                cluster.kvctl("backup", "restore", backup, "--bucket", "linearizable", "--as", "made-by-hand"),
+                "fencing numbers could go back");
+        assertRefused(
+                cluster.kvctl("backup", "restore", backup, "--bucket", "set", "--as", "made-by-hand"),
+                "has the type linearizable, and set in the backup");
+        assertThat(bucket("made-by-hand").scan()).isEmpty();
+    }
+
+    @Test
+    void aCopyOfALinearizableBucketGetsANewBucketWithHigherVersions() {
+        long version = bucket("linearizable").put("copied", "holder").version();
+
+        cluster.administer("bucket", "copy", "linearizable", "successor");
+        cluster.administer("bucket", "copy", "linearizable", "successor");
+
+        Versioned<String> copy = bucket("successor").get("copied");
+        assertThat(copy.value()).isEqualTo("holder");
+        assertThat(copy.version()).isGreaterThan(version);
+        assertRefused(cluster.kvctl("bucket", "copy", "successor", "linearizable"), "fencing numbers could go back");
+    }
+
+    @Test
+    void aCopyWithOverwriteReplacesCountersAndSets() {
+        create("other-counter", "counter");
+        create("other-set", "set");
+        bucket("counter").increment("copied", 5);
+        bucket("other-counter").increment("copied", 100);
+        bucket("set").add("copied", "book", "pen");
+        bucket("other-set").add("copied", "book", "lamp");
+
+        cluster.administer("bucket", "copy", "counter", "other-counter", "--overwrite");
+        cluster.administer("bucket", "copy", "set", "other-set", "--overwrite");
+
+        assertThat(bucket("other-counter").get("copied").value()).isEqualTo("5");
+        assertThat(bucket("other-set").members("copied")).containsExactlyInAnyOrder("book", "pen");
+    }
+
+    @Test
+    void aCopyIntoATypeWithOneValueNamesTheKeysWithSiblings() {
+        Bucket<String> siblings = bucket("default");
+        Versioned<String> absent = siblings.get("conflict");
+        siblings.put("conflict", absent.with("left"));
+        siblings.put("conflict", absent.with("right"));
+        siblings.put("plain", "one");
+        create("migrated", "latest");
+
+        Ended copied = cluster.kvctl("bucket", "copy", "default", "migrated");
+
+        assertThat(copied.exitCode()).as("%s", copied).isEqualTo(9);
+        assertThat(copied.err()).contains("conflict", "it has 2 values", "kvctl key resolve");
+        assertThat(bucket("migrated").get("plain").value()).isEqualTo("one");
+        assertThat(bucket("migrated").get("conflict").isPresent()).isFalse();
+    }
+
+    private static void assertRefused(Ended ended, String cause) {
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(6);
+        assertThat(ended.err()).contains(cause, "nothing was written");
+    }
+
+    private static List<String> contents(String bucket, String key) {
+        return bucket(bucket).get(key).siblings().stream()
+                .map(one -> one.value() + " until " + one.expireTime())
+                .sorted()
+                .toList();
+    }
+
+    private static String reasonOf(Throwable failure) {
+        return failure instanceof QuorateException known ? known.reason().name() : reasonOf(failure.getCause());
+    }
+
+    private static void create(String name, String type) {
+        cluster.administer("bucket", "create", name, "--type", type);
+    }
+
+    private static Bucket<String> bucket(String name) {
+        return clients.get(0).bucket(name, Codec.utf8());
+    }
+
+    private static QuorateClient.Builder builder() {
+        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds())).requestTimeout(PATIENCE);
+    }
+}

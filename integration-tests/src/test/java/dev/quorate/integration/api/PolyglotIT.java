@@ -1,0 +1,397 @@
+package dev.quorate.integration.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import dev.quorate.integration.Extended;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.SecureNode;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs the examples in other languages, and YCSB, against real nodes, as users do. Installs their packages below {@code target/}. If a language or
+ * its package registry is missing, the example is skipped, and the log names it.
+ */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+final class PolyglotIT {
+    private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
+    private static final Path EXAMPLES = REPOSITORY.resolve("examples");
+    private static final Path WORK = REPOSITORY.resolve("integration-tests/target/examples");
+    private static final Duration INSTALL_PATIENCE = Duration.ofMinutes(4);
+
+    private static final int OUT_OF_REACH = 75;
+    /** What the settings for several nodes use besides. */
+    private static final String GO_IMPORTS = Stream.of(
+                    "grpc", "grpc/backoff", "grpc/keepalive", "grpc/resolver", "grpc/resolver/manual")
+            .map(name -> "\t\"google.golang.org/" + name + "\"\n")
+            .collect(Collectors.joining());
+
+    @TempDir
+    private static Path folder;
+
+    private static Cluster cluster;
+    /** One node that takes no call without a token. */
+    private static Cluster secure;
+
+    private static Map<String, String> credentials = Map.of();
+
+    @BeforeAll
+    static void start() throws IOException, InterruptedException {
+        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 71));
+        SecureNode node = SecureNode.start(folder.resolve("secure"));
+        secure = node.cluster();
+        credentials = Map.of("KVCTL_CA", node.ca().toString(), "KVCTL_TOKEN", node.token());
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+        if (secure != null) {
+            secure.close();
+        }
+    }
+
+    @Test
+    void python() throws Exception {
+        assumeInstalled("python3", "--version");
+        assumeInstalled("python3", "-m", "venv", "--help");
+        Ended example = run("python");
+        assertThat(example.out().lines())
+                .containsExactly(
+                        "put milk: replicas asked for 2",
+                        "get: ['milk']",
+                        "siblings: ['bread', 'butter']",
+                        "multi-get: {0: ['bread+butter'], 1: []}",
+                        "refused: NOT_FOUND BUCKET_NOT_FOUND {'bucket': 'nowhere', 'buckets': 'default'}",
+                        "after delete: []");
+    }
+
+    @Test
+    void node() throws Exception {
+        assumeInstalled("node", "--version");
+        assumeInstalled("npm", "--version");
+        Ended example = run("node");
+        assertThat(example.out().lines())
+                .containsExactly(
+                        "put milk: replicas asked for 2",
+                        "get: [ 'milk' ]",
+                        "siblings: [ 'bread', 'butter' ]",
+                        "multi-get: { '0': [ 'bread+butter' ], '1': [] }",
+                        "refused: NOT_FOUND BUCKET_NOT_FOUND {\"bucket\":\"nowhere\",\"buckets\":\"default\"}",
+                        "after delete: []");
+    }
+
+    /** The first programs of docs/clients.md and the lines below them, in an empty folder, and again with the settings for several nodes. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    Java       | java    | First.java |
+                    Python     | python3 | first.py   | channel =
+                    TypeScript | npm     | first.mts  | const store =
+                    Go         | go      | first.go   | connection, err :=
+                    """)
+    void theGuideLeadsToAFirstValue(String language, String tool, String file, @Nullable String connects)
+            throws Exception {
+        assumeInstalled("sh", "-c", "PATH=" + path() + "; command -v " + tool);
+        String guide = withOwnAddresses("docs/clients.md");
+        Matcher section = Pattern.compile(
+                        Pattern.quote("    cp $QUORATE/examples/first/" + file + " .\n") + "((?:    [^\n]*\n)+)")
+                .matcher(guide);
+        assertThat(section.find()).as("commands for %s", language).isTrue();
+        String program = withOwnAddresses("examples/first/" + file);
+        String commands = section.group(1);
+        Path work = Files.createDirectory(folder.resolve("first-" + tool));
+        Files.writeString(work.resolve(file), program);
+        // What comes from a registry may be out of reach; everything else has to work.
+        String script = commands.replaceAll("(?m)^.* (install|tidy)\\b.*$", "$0 || exit " + OUT_OF_REACH);
+        assertThat(shell(script, work).out()).contains("hello");
+
+        String lastCommand = commands.strip().replaceFirst("(?s).*\n", "");
+        Files.writeString(
+                work.resolve(file), withToken(program, language, connects == null ? "try (QuorateClient" : connects));
+        String fetch = language.equals("Go") ? "go mod tidy || exit " + OUT_OF_REACH + "\n" : "";
+        assertThat(shell(fetch + lastCommand, work).out()).contains("hello");
+
+        if (connects != null) {
+            Matcher settings = Pattern.compile(
+                            "## Several nodes\n.*?```"
+                                    + language.toLowerCase(Locale.ROOT).replace("typescript", "ts") + "\n(.*?)```",
+                            Pattern.DOTALL)
+                    .matcher(guide);
+            assertThat(settings.find()).as("settings for %s", language).isTrue();
+            String patient = program.replaceFirst(
+                            "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(settings.group(1)))
+                    .replace("\t\"google.golang.org/grpc\"\n", GO_IMPORTS);
+            Files.writeString(work.resolve(file), patient);
+            assertThat(shell(lastCommand, work).out()).contains("hello");
+        }
+        if (language.equals("TypeScript")) {
+            shell("npm install typescript || exit " + OUT_OF_REACH, work);
+            shell("npx tsc --noEmit --strict --skipLibCheck --module nodenext --types node " + file, work);
+        }
+    }
+
+    private static String withToken(String program, String language, String connects) throws IOException {
+        Matcher lines = Pattern.compile(
+                        "## TLS and tokens\n.*?```"
+                                + language.toLowerCase(Locale.ROOT).replace("typescript", "ts") + "\n(.*?)```",
+                        Pattern.DOTALL)
+                .matcher(Files.readString(REPOSITORY.resolve("docs/clients.md"))
+                        .replace("127.0.0.1:7400", secure.seeds()));
+        assertThat(lines.find()).as("TLS for %s", language).isTrue();
+        return program.replaceFirst(
+                        "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(lines.group(1)))
+                .replace(
+                        "\"google.golang.org/grpc/credentials/insecure\"",
+                        "\"os\"; \"golang.org/x/oauth2\"; \"google.golang.org/grpc/credentials\"; \"google.golang.org/grpc/credentials/oauth\"");
+    }
+
+    private static String withOwnAddresses(String file) throws IOException {
+        return Files.readString(REPOSITORY.resolve(file))
+                .replace("127.0.0.1:7400", cluster.node(1).clientAddress())
+                .replace("127.0.0.1:7410", cluster.node(2).clientAddress())
+                .replace("127.0.0.1:7420", cluster.node(3).clientAddress());
+    }
+
+    @Test
+    void theCartOfTheGuideKeepsRemovals() throws Exception {
+        Path work = Files.createDirectory(folder.resolve("cart"));
+        Files.writeString(work.resolve("Shop.java"), """
+                class Shop {
+                    public static void main(String[] arguments) {
+                        Cart seen = Cart.EMPTY.add("1", "milk");
+                        Cart without = seen.remove("milk");
+                        Cart more = seen.add("2", "butter");
+                        System.out.println(without.merge(more).items().values() + " " + more.merge(without).equals(without.merge(more)));
+                    }
+                }
+                """);
+        assertThat(shell("javac -d . Shop.java $QUORATE/examples/java/Cart.java; java Shop", work)
+                        .out())
+                .isEqualTo("[butter] true\n");
+    }
+
+    /** Authors of clients have this folder and nothing else. */
+    @Test
+    void theFolderOfTheProtocolIsAllThatToolsNeed() throws Exception {
+        Path work = Files.createDirectory(folder.resolve("protocol"));
+        shell(
+                "cp -r $PROTO proto; protoc -I proto --descriptor_set_out=all $(find proto/quorate -name '*.proto')",
+                work);
+
+        assumeInstalled("npm", "--version");
+        shell(
+                "npm install --silent --no-audit --no-fund @bufbuild/buf @grpc/proto-loader || exit " + OUT_OF_REACH,
+                work);
+        shell("node_modules/.bin/buf lint proto", work);
+        shell(
+                "node -e \"require('@grpc/proto-loader').loadSync('quorate/kv/v1/kv_service.proto', { includeDirs: ['proto'] })\"",
+                work);
+    }
+
+    /** The Java example uses the SDK, and runs from its source file. */
+    @Test
+    void java() throws Exception {
+        Ended example = Programs.run(
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider",
+                        "-Dslf4j.internal.verbosity=WARN",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        EXAMPLES.resolve("java/Example.java").toString(),
+                        cluster.node(1).clientAddress()),
+                Map.of());
+        assertThat(example.exitCode()).as("%s", example).isZero();
+        assertThat(example.out().lines())
+                .containsExactly(
+                        "put milk: replicas asked for 2",
+                        "get: [milk]",
+                        "siblings: [bread, butter]",
+                        "multi-get: {example/java=[bread+butter], example/absent=[]}",
+                        "update: bread+butter+jam",
+                        "refused: BUCKET_NOT_FOUND {bucket=nowhere, buckets=default}",
+                        "after delete: []");
+        List<String> command = new ArrayList<>(example.command());
+        command.set(command.size() - 1, secure.seeds());
+        Ended withToken = Programs.run(command, credentials);
+        assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
+    }
+
+    @Test
+    void ycsbTakesAuthorityAndTokenFromTheEnvironment() throws Exception {
+        assertThat(ycsb(secure, credentials, "a", "-load")).isEqualTo(Map.of("INSERT OK", 200));
+    }
+
+    /** YCSB derives values from key and field, and verifies them on reads. */
+    @Test
+    @Extended
+    void ycsb() throws Exception {
+        assertThat(ycsb("a", "-load")).isEqualTo(Map.of("INSERT OK", 200));
+
+        everyOperationSucceeds("a", "UPDATE OK");
+        everyOperationSucceeds("b", "UPDATE OK");
+        assertThat(ycsb("c", "-t")).isEqualTo(Map.of("READ OK", 300, "VERIFY OK", 300));
+        everyOperationSucceeds("d", "INSERT OK");
+        // Every operation includes a read, and half of them an update.
+        assertThat(ycsb("f", "-t"))
+                .containsOnlyKeys("READ OK", "VERIFY OK", "UPDATE OK")
+                .containsEntry("READ OK", 300)
+                .containsEntry("VERIFY OK", 300);
+        assertThat(ycsb("c", "-t", "-p", "readproportion=0", "-p", "scanproportion=1"))
+                .as("workload E")
+                .isEqualTo(Map.of("SCAN NOT_IMPLEMENTED", 300));
+    }
+
+    @Test
+    void ycsbStaysOutOfTheProgramsClassPaths() throws Exception {
+        for (String file : List.of("cli/target/kvctl.classpath", "node/server/target/kvnode.classpath")) {
+            assertThat(Files.readString(REPOSITORY.resolve(file)).split(File.pathSeparator))
+                    .as(file)
+                    .noneMatch(jar -> jar.contains("site/ycsb") || jar.contains("quorate-ycsb"));
+        }
+        assertThatThrownBy(() -> Class.forName("site.ycsb.DB")).isInstanceOf(ClassNotFoundException.class);
+    }
+
+    private static void everyOperationSucceeds(String workload, String write) throws Exception {
+        Map<String, Integer> outcomes = ycsb(workload, "-t");
+        assertThat(outcomes).as("workload %s", workload).containsOnlyKeys("READ OK", "VERIFY OK", write);
+        assertThat(outcomes).containsEntry("VERIFY OK", outcomes.get("READ OK"));
+        assertThat(outcomes.get("READ OK") + outcomes.get(write))
+                .as("workload %s: %s", workload, outcomes)
+                .isEqualTo(300);
+    }
+
+    /** The number of operations by kind and outcome, for example {@code READ OK}. */
+    private static Map<String, Integer> ycsb(String workload, String... arguments) throws Exception {
+        return ycsb(cluster, Map.of(), workload, arguments);
+    }
+
+    private static Map<String, Integer> ycsb(
+            Cluster nodes, Map<String, String> variables, String workload, String... arguments) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of(EXAMPLES.resolve("ycsb/run.sh").toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of(
+                "-P",
+                EXAMPLES.resolve("ycsb/workloads/" + workload + ".properties").toString()));
+        for (String property : List.of(
+                "quorate.nodes=" + nodes.seeds(),
+                "quorate.timeout=10000",
+                "recordcount=200",
+                "operationcount=300",
+                "threadcount=16",
+                "dataintegrity=true")) {
+            command.addAll(List.of("-p", property));
+        }
+        Map<String, String> environment = new TreeMap<>(variables);
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("YCSB_OPTS", "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData");
+        Ended run = Programs.run(command, environment);
+        Map<String, Integer> outcomes = new TreeMap<>();
+        Matcher lines = Pattern.compile("^\\[(\\S+)], Return=(\\S+), (\\d+)$", Pattern.MULTILINE)
+                .matcher(run.out());
+        while (lines.find()) {
+            outcomes.put(lines.group(1) + " " + lines.group(2), Integer.valueOf(lines.group(3)));
+        }
+        assertThat(outcomes).as("%s", run).isNotEmpty();
+        return outcomes;
+    }
+
+    private static Ended run(String language) throws IOException, InterruptedException {
+        Path work = Files.createDirectories(WORK.resolve(language));
+        Map<String, String> environment = Map.of("WORK", work.toString());
+        String script = EXAMPLES.resolve(language).resolve("run.sh").toString();
+        Ended installed = Programs.run(List.of(script, "--install"), environment, work, INSTALL_PATIENCE);
+        assumeThat(installed.exitCode())
+                .as("the %s example is skipped: its packages cannot be installed here:\n%s", language, installed)
+                .isZero();
+        Ended example = Programs.run(
+                List.of(script, cluster.node(1).clientAddress()), environment, work, Duration.ofMinutes(1));
+        assertThat(example.exitCode()).as("%s", example).isZero();
+        Ended withToken = Programs.run(
+                List.of(script, secure.seeds().replace("127.0.0.1", "localhost")),
+                withCredentials(environment),
+                work,
+                Duration.ofMinutes(1));
+        assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
+        return example;
+    }
+
+    private static Map<String, String> withCredentials(Map<String, String> environment) {
+        Map<String, String> all = new TreeMap<>(environment);
+        all.putAll(credentials);
+        return all;
+    }
+
+    /** With Java, and the compiler of the protocol that Maven has loaded, as a user would have them. */
+    private static String path() throws IOException {
+        Path protoc = folder.resolve("bin/protoc");
+        if (!Files.exists(protoc)) {
+            Files.createDirectories(protoc.getParent());
+            try (DirectoryStream<Path> found =
+                    Files.newDirectoryStream(Path.of(System.getProperty("protoc")), "*.exe")) {
+                Files.copy(found.iterator().next(), protoc);
+            }
+            assertThat(protoc.toFile().setExecutable(true)).isTrue();
+        }
+        return protoc.getParent() + ":" + System.getProperty("java.home") + "/bin:" + System.getenv("PATH");
+    }
+
+    /** Skips the test if the script ends with {@link #OUT_OF_REACH}; any other failure is one. */
+    private static Ended shell(String script, Path work) throws IOException, InterruptedException {
+        Map<String, String> environment = withCredentials(Map.of(
+                "PATH", path(),
+                "QUORATE", REPOSITORY.toString(),
+                "PROTO", REPOSITORY.resolve("proto/src/main/proto").toString()));
+        Ended ended = Programs.run(List.of("sh", "-ec", script), environment, work, INSTALL_PATIENCE);
+        assumeThat(ended.exitCode())
+                .as("skipped: a package registry is out of reach:\n%s", ended)
+                .isNotEqualTo(OUT_OF_REACH);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
+    }
+
+    private static void assumeInstalled(String... command) throws InterruptedException {
+        String absent = "skipped: '" + String.join(" ", command) + "' does not work here";
+        try {
+            assumeThat(Programs.run(List.of(command), Map.of()).exitCode())
+                    .as(absent)
+                    .isZero();
+        } catch (IOException notFound) {
+            System.out.println("PolyglotIT: " + absent);
+            assumeThat(true).as(absent).isFalse();
+        }
+    }
+}

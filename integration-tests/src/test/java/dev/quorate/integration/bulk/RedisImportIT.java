@@ -1,0 +1,190 @@
+package dev.quorate.integration.bulk;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.process.Orphans;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.redis.scripts.Interpreter;
+import dev.quorate.redis.server.Capacity;
+import dev.quorate.redis.server.Gateway;
+import dev.quorate.redis.server.GatewaySettings;
+import dev.quorate.redis.steps.SdkStore;
+import dev.quorate.sdk.QuorateClient;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.Transaction;
+
+/** A team's move: what {@code kvctl import} takes from a real Redis, a gateway at a real node gives back, with its type and its expiry. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class RedisImportIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final List<String> EXPIRING = List.of("session", "limit");
+
+    @TempDir
+    private Path folder;
+
+    private Process server;
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (server != null) {
+            server.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void aGatewayGivesBackWhatWasImported() throws Exception {
+        int port = startRedis();
+        try (Jedis former = connect(port);
+                Cluster cluster = Cluster.start(folder.resolve("cluster"), ClusterPlan.of(1, 54))) {
+            cluster.administer("bucket", "create", "web", "--type", "linearizable");
+            long lastMillis = System.currentTimeMillis() + 86_400_123;
+            fill(former, lastMillis);
+
+            long startMillis = System.currentTimeMillis();
+            Ended imported = cluster.kvctl("import", "--from", "redis://127.0.0.1:" + port, "--bucket", "web");
+            long tookMillis = System.currentTimeMillis() - startMillis;
+            assertThat(imported.out()).as("%s", imported).isEqualTo("7 rows imported\n");
+
+            try (QuorateClient client = cluster.client();
+                    Gateway gateway = gatewayAt(client);
+                    Jedis moved = connect(gateway.port())) {
+                assertThat(contents(moved)).hasSize(7).isEqualTo(contents(former));
+                for (String key : EXPIRING) {
+                    // The remaining life counts from when the import gets it.
+                    assertThat(lastMillisOf(key, moved)).as(key).isBetween(lastMillis, lastMillis + tookMillis);
+                }
+                long kept = lastMillisOf("limit", moved);
+                assertThat(moved.hincrBy("limit", "hits", 1)).isEqualTo(42);
+                assertThat(moved.incr("count")).isEqualTo(-6);
+                assertThat(lastMillisOf("limit", moved)).isEqualTo(kept);
+            }
+        }
+    }
+
+    private static void fill(Jedis redis, long lastMillis) {
+        byte[] allBytes = new byte[256];
+        IntStream.range(0, allBytes.length).forEach(n -> allBytes[n] = (byte) n);
+        redis.mset("session", "alice", "count", "-7", "empty", "");
+        redis.set(allBytes, allBytes);
+        redis.set(bytes("lookalike"), bytes("\u00ffQREDIS\u00feh"));
+        redis.hset("limit", "hits", "41");
+        redis.hset("profile", Map.of("name", "alice", "", ""));
+        redis.hset(bytes("profile"), allBytes, allBytes);
+        EXPIRING.forEach(key -> redis.pexpireAt(key, lastMillis));
+    }
+
+    /** For each key, its type, whether it expires, and its string or its fields. */
+    private static Map<String, List<Object>> contents(Jedis redis) {
+        Map<String, List<Object>> contents = new HashMap<>();
+        for (byte[] key : redis.keys(bytes("*"))) {
+            String type = redis.type(key);
+            Object value = type.equals("hash") ? fields(redis.hgetAll(key)) : text(redis.get(key));
+            contents.put(text(key), List.of(type, redis.pttl(key) >= 0, value));
+        }
+        return contents;
+    }
+
+    private static Map<String, String> fields(Map<byte[], byte[]> hash) {
+        Map<String, String> fields = new HashMap<>();
+        hash.forEach((name, value) -> fields.put(text(name), text(value)));
+        return fields;
+    }
+
+    /** The commands of a transaction see one time. */
+    private static long lastMillisOf(String key, Jedis redis) {
+        try (Transaction transaction = redis.multi()) {
+            Response<Object> time = transaction.sendCommand(Protocol.Command.TIME, new String[0]);
+            Response<Long> leftMillis = transaction.pttl(key);
+            transaction.exec();
+            List<Long> secondsAndMicros = ((List<?>) time.get())
+                    .stream().map(part -> Long.valueOf(text((byte[]) part))).toList();
+            return 1000 * secondsAndMicros.get(0) + secondsAndMicros.get(1) / 1000 + leftMillis.get();
+        }
+    }
+
+    private static Gateway gatewayAt(QuorateClient client) throws IOException {
+        SdkStore store = new SdkStore(client, List.of("web"), DEADLINE);
+        store.connect();
+        GatewaySettings settings = new GatewaySettings(
+                new InetSocketAddress(LOOPBACK, 0), null, true, DEADLINE, null, null, Capacity.ofHeap(512 << 20));
+        return new Gateway(settings, store, Interpreter::open, System.out::println);
+    }
+
+    /** Another process may take the port between its choice and the start. */
+    private int startRedis() throws IOException {
+        Optional<Path> program = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .flatMap(place -> Stream.of(Path.of(place, "redis-server"), Path.of(place, "valkey-server")))
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(program.isPresent(), "needs redis-server or valkey-server");
+        Path log = folder.resolve("redis.log");
+        for (int attempt = 0; attempt < 5; attempt++) {
+            int port;
+            try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
+                port = free.getLocalPort();
+            }
+            server = new ProcessBuilder(
+                            program.get().toString(),
+                            "--bind",
+                            "127.0.0.1",
+                            "--port",
+                            Integer.toString(port),
+                            "--save",
+                            "")
+                    .directory(folder.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
+            Orphans.started(server);
+            await().atMost(PATIENCE)
+                    .until(() -> !server.isAlive() || Files.readString(log).contains("Ready to accept"));
+            if (server.isAlive()) {
+                return port;
+            }
+        }
+        throw new AssertionError("Redis did not start:\n" + Files.readString(log));
+    }
+
+    private static Jedis connect(int port) {
+        return new Jedis("127.0.0.1", port, (int) PATIENCE.toMillis());
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(ISO_8859_1);
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, ISO_8859_1);
+    }
+}

@@ -1,0 +1,5 @@
+/** Backups, restores, imports and copies. */
+@NullMarked
+package dev.quorate.integration.bulk;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,221 @@
+package dev.quorate.integration.cluster;
+
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The configuration of a test cluster. In founding files, everything random follows from the seed; a cluster that is founded through
+ * seeds draws its own id and keys.
+ *
+ * @param slots a power of two
+ * @param settings more lines of each node's file
+ * @param storage more settings below {@code storage}
+ * @param datacenters of each node, which then has a rack of its own; empty for no labels
+ * @param proxied which connections pass a proxy: those of peers, and perhaps those of clients that started at another node
+ */
+public record ClusterPlan(
+        Shape shape,
+        int nodes,
+        int replicas,
+        int slots,
+        String clusterId,
+        String hashSeed,
+        String clusterKey,
+        String settings,
+        Storage storage,
+        Set<Links.Port> proxied,
+        List<String> datacenters) {
+    /** @param directory of one node's data; relative to the node's own folder */
+    public record Storage(Path directory, String settings) {}
+
+    public enum Shape {
+        /** What {@code kvctl cluster init} gives users on servers: the latest level, only TLS, a token for programs, and several event loops. */
+        PRODUCTION,
+        /** What founding files give until the cluster is upgraded: level 1, plaintext, no users, and one event loop. */
+        PLAINTEXT_AT_LEVEL_ONE
+    }
+
+    /** The cluster that users run. */
+    public static ClusterPlan of(int nodes, long seed) {
+        return of(Shape.PRODUCTION, nodes, seed);
+    }
+
+    /** For tests of founding files, of the steps from there to a later level or to TLS, and of clients without TLS. */
+    public static ClusterPlan plaintextAtLevelOne(int nodes, long seed) {
+        return of(Shape.PLAINTEXT_AT_LEVEL_ONE, nodes, seed);
+    }
+
+    private static ClusterPlan of(Shape shape, int nodes, long seed) {
+        Random random = new Random(seed);
+        return new ClusterPlan(
+                shape,
+                nodes,
+                Math.min(nodes, 3),
+                64,
+                new UUID(random.nextLong(), random.nextLong()).toString(),
+                hex(random, 16),
+                hex(random, 32),
+                "",
+                new Storage(
+                        Path.of("data"),
+                        "{dir: %s, memoryTable: " + System.getProperty("memoryTable", "2MiB")
+                                + ", logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 16MiB, reservePercent: 0}"),
+                Set.of(),
+                List.of());
+    }
+
+    /** Only connections between nodes pass proxies. */
+    public ClusterPlan withPeersProxied() {
+        return withProxied(Set.of(Links.Port.PEER));
+    }
+
+    /** If a node is cut off, so are the clients that started at it. */
+    public ClusterPlan withPeersAndClientsProxied() {
+        if (shape == Shape.PRODUCTION) {
+            throw new IllegalStateException("proxies for clients need plaintextAtLevelOne: once the ring has changed,"
+                    + " all nodes give clients the same addresses");
+        }
+        return withProxied(Set.of(Links.Port.PEER, Links.Port.CLIENT));
+    }
+
+    private ClusterPlan withProxied(Set<Links.Port> ports) {
+        return new ClusterPlan(
+                shape, nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, ports, datacenters);
+    }
+
+    /** So many nodes in each of these datacenters, in the order of their numbers. */
+    public ClusterPlan inDatacenters(int nodesInEach, String... names) {
+        List<String> labels = IntStream.range(0, nodes)
+                .mapToObj(node -> names[node / nodesInEach])
+                .toList();
+        return new ClusterPlan(
+                shape, nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, proxied, labels);
+    }
+
+    public ClusterPlan withReplicas(int number) {
+        return new ClusterPlan(
+                shape, nodes, number, slots, clusterId, hashSeed, clusterKey, settings, storage, proxied, datacenters);
+    }
+
+    public ClusterPlan withSlots(int number) {
+        return new ClusterPlan(
+                shape,
+                nodes,
+                replicas,
+                number,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                settings,
+                storage,
+                proxied,
+                datacenters);
+    }
+
+    public ClusterPlan withClusterId(String id) {
+        return new ClusterPlan(
+                shape, nodes, replicas, slots, id, hashSeed, clusterKey, settings, storage, proxied, datacenters);
+    }
+
+    public ClusterPlan withSettings(String lines) {
+        return new ClusterPlan(
+                shape, nodes, replicas, slots, clusterId, hashSeed, clusterKey, lines, storage, proxied, datacenters);
+    }
+
+    public ClusterPlan withStorage(Path directory, String inline) {
+        return new ClusterPlan(
+                shape,
+                nodes,
+                replicas,
+                slots,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                settings,
+                new Storage(directory, inline),
+                proxied,
+                datacenters);
+    }
+
+    /** Only founding files can give each node its own proxies. */
+    boolean foundsThroughSeeds() {
+        return shape == Shape.PRODUCTION && proxied.isEmpty();
+    }
+
+    /** The file of one of the first nodes. */
+    String yaml(Cluster cluster, int self) {
+        ClusterNode node = cluster.node(self);
+        return (foundsThroughSeeds() ? withSeeds(node, cluster.nodes(), labels(node)) : foundingFile(cluster, self))
+                + commonSettings(cluster);
+    }
+
+    private String foundingFile(Cluster cluster, int self) {
+        boolean ringChanges = shape == Shape.PRODUCTION || !datacenters.isEmpty();
+        StringBuilder yaml = new StringBuilder();
+        yaml.append("cluster: {id: ").append(clusterId).append("}\n");
+        yaml.append("node: n").append(self).append('\n');
+        yaml.append("replicas: ").append(replicas).append('\n');
+        yaml.append("slots: ").append(slots).append('\n');
+        yaml.append("hashSeed: '").append(hashSeed).append("'\n");
+        yaml.append("clusterKey: '").append(clusterKey).append("'\n");
+        yaml.append("members:\n");
+        for (ClusterNode node : cluster.nodes()) {
+            yaml.append("  - {id: ").append(node.id());
+            yaml.append(", client: '").append(cluster.clientAddress(self, node));
+            // With via, all files describe the same first ring, and no node avoids the proxy once the ring has changed.
+            boolean via = ringChanges && proxied.contains(Links.Port.PEER) && node.number() != self;
+            yaml.append("', peer: '").append(cluster.peerAddress(via ? node.number() : self, node));
+            yaml.append("', admin: '").append(node.adminAddress());
+            yaml.append("', ").append(labels(node));
+            if (via) {
+                yaml.append(", via: '").append(cluster.peerAddress(self, node)).append("'");
+            }
+            yaml.append("}\n");
+        }
+        return yaml.toString();
+    }
+
+    /** The file of a node that joins later, and gets all other settings from the cluster. */
+    String yamlOfNewcomer(Cluster cluster, ClusterNode newcomer, double weight, String token) {
+        List<ClusterNode> seeds =
+                cluster.nodes().stream().filter(ClusterNode::alive).toList();
+        String join = "weight: " + weight + ", host: host-" + newcomer.id()
+                + (token.isEmpty() ? "" : ", token: '" + token + "'");
+        return withSeeds(newcomer, seeds, join) + commonSettings(cluster);
+    }
+
+    /** @param join more settings below {@code join} */
+    private static String withSeeds(ClusterNode node, List<ClusterNode> seeds, String join) {
+        String addresses = seeds.stream()
+                .map(seed -> "'127.0.0.1:" + seed.peerPort() + "'")
+                .collect(Collectors.joining(", "));
+        return "listen: {client: '%s', peer: '127.0.0.1:%s', admin: '%s'}\njoin: {seeds: [%s], %s}\n"
+                .formatted(node.clientAddress(), node.peerPort(), node.adminAddress(), addresses, join);
+    }
+
+    private String labels(ClusterNode node) {
+        String host = "host: host-" + node.id();
+        return datacenters.isEmpty()
+                ? host
+                : host + ", datacenter: " + datacenters.get(node.number() - 1) + ", rack: rack-" + node.id();
+    }
+
+    private String commonSettings(Cluster cluster) {
+        String ofShape = shape == Shape.PRODUCTION
+                ? "loops: 2\ntls: {ca: '" + cluster.operator().authority() + "'}\n"
+                : "";
+        return "storage: " + storage.settings().formatted(storage.directory()) + '\n' + ofShape + settings;
+    }
+
+    private static String hex(Random random, int bytes) {
+        byte[] drawn = new byte[bytes];
+        random.nextBytes(drawn);
+        return HexFormat.of().formatHex(drawn);
+    }
+}

@@ -1,0 +1,258 @@
+package dev.quorate.integration.datacenters;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.integration.Alone;
+import dev.quorate.integration.Extended;
+import dev.quorate.integration.cluster.Changes;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.integration.load.Tolerance;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.FormerRelease;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.StageChangeRequest;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.Consistency;
+import dev.quorate.sdk.Mode;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.Versioned;
+import dev.quorate.sdk.WriteOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One cluster over several datacenters. {@code -Ddistance.requests=1000} measures latencies more exactly, and of 3+3 too. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Alone
+final class DatacentersIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration ROUND_TRIP = Duration.ofMillis(40);
+    private static final int REQUESTS = Integer.getInteger("distance.requests", 30);
+    private static final List<String> EAST = List.of("n1", "n2", "n3");
+    private static final String DISTANT = "replication: {hedgeAfter: 200ms, standInAfter: 500ms}\n";
+    private static final ReadOptions READ =
+            ReadOptions.DEFAULT.withMode(Mode.STRICT).withTimeout(Trial.TIMEOUT);
+    private static final WriteOptions WRITE =
+            WriteOptions.DEFAULT.withMode(Mode.STRICT).withTimeout(Trial.TIMEOUT);
+
+    @TempDir
+    private Path folder;
+
+    /** One test, since nine processes take long to start. */
+    @Test
+    void threeDatacentersSurviveTheLossOfOneAndReadNearCopies() throws Exception {
+        Cluster cluster = Cluster.prepare(
+                folder,
+                ClusterPlan.plaintextAtLevelOne(9, Trial.SEED)
+                        .withSlots(16)
+                        .inDatacenters(3, "east", "west", "north")
+                        .withPeersProxied()
+                        .withSettings(DISTANT + "buckets: [{name: default, id: 1, writeMode: strict}]\n"));
+        try (Trial trial = Trial.start("datacenters", cluster, 4, () -> spread(cluster))) {
+            // East had all voters of the first ring.
+            await("a voter in each datacenter").atMost(PATIENCE).until(() -> {
+                GetClusterResponse seen =
+                        Changes.ask(cluster.node(4), stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+                return seen.getNewVotersCount() == 0
+                        && seen.getVotersList().stream().filter(EAST::contains).count() == 1;
+            });
+            List<ClusterNode> east = List.copyOf(cluster.nodes().subList(0, 3));
+            trial.phase("east is killed", Tolerance.few(Trial.TIMEOUT));
+            for (ClusterNode node : east) {
+                node.kill();
+            }
+            trial.goOnFor(300);
+            trial.phase("east stays away");
+            trial.goOnFor(500);
+            Changes.ask(
+                    cluster.node(4),
+                    stub -> stub.stageChange(StageChangeRequest.newBuilder()
+                            .setChange(Changes.weight(cluster.node(4), 2))
+                            .build()));
+
+            trial.phase("east comes back");
+            for (ClusterNode node : east) {
+                node.start();
+            }
+            cluster.awaitReady();
+            trial.endLoad();
+            trial.awaitEqual(PATIENCE);
+            trial.judge();
+
+            cluster.links().distance(ROUND_TRIP, cluster.plan().datacenters());
+            compareLevels(cluster, "1+1+1");
+            // East has restarted, and far owners take the keys that a near one does not ask for yet.
+            await("east has its full shares")
+                    .atMost(Duration.ofMinutes(4))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .untilAsserted(() -> readsTheNearCopy(cluster.node(1)));
+        }
+    }
+
+    @Test
+    @Extended
+    void aClusterOfTheFormerReleaseKeepsItsKeysBeforeAndAfterTheNextPlan() throws Exception {
+        String former = FormerRelease.OLDEST.classPath();
+        try (Cluster cluster = Cluster.prepare(
+                folder, ClusterPlan.plaintextAtLevelOne(4, 1).withSlots(16).inDatacenters(3, "east", "west"))) {
+            cluster.nodes().forEach(node -> node.install(former));
+            cluster.start();
+            List<String> keys =
+                    IntStream.range(0, 200).mapToObj(key -> "k" + key).toList();
+            try (QuorateClient client = cluster.client()) {
+                keys.forEach(key ->
+                        client.bucket("default", Codec.utf8()).put(Codec.utf8().encode(key), "v", WRITE));
+            }
+            Changes.Ring first = Changes.ring(cluster.node(1));
+
+            for (ClusterNode node : cluster.nodes()) {
+                cluster.restartWith(node, Programs.THIS_RELEASE);
+                assertThat(Changes.ring(node)).isEqualTo(first);
+            }
+            hasAll(cluster, keys);
+            spread(cluster);
+            Replicas.awaitEqual(cluster.node(1), keys, PATIENCE);
+            hasAll(cluster, keys);
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "distance.requests", matches = "[0-9]+")
+    void aLocalQuorumOfThreeAndThreeTakesTheTimeOfItsDatacenter() throws Exception {
+        try (Cluster cluster = Cluster.start(
+                folder,
+                ClusterPlan.plaintextAtLevelOne(6, 2)
+                        .withReplicas(6)
+                        .inDatacenters(3, "east", "west")
+                        .withPeersProxied()
+                        .withSettings(DISTANT + "buckets: [{name: default, id: 1, n: 6, r: 4, w: 4}]\n"))) {
+            cluster.upgrade();
+            cluster.links().distance(ROUND_TRIP, cluster.plan().datacenters());
+            compareLevels(cluster, "3+3");
+        }
+    }
+
+    /** Upgrades, plans and commits: only then has every slot an owner in each datacenter. */
+    private static void spread(Cluster cluster) {
+        long all = cluster.plan().datacenters().stream().distinct().count();
+        cluster.upgrade();
+        assertThat(datacentersOfRows(cluster)).anyMatch(count -> count < all);
+        Changes changes = new Changes("datacenters", cluster);
+        GetPlanResponse plan = changes.plan(List.of());
+        assertThat(plan.getWarningsList()).anyMatch(warning -> warning.contains("kvctl repair start"));
+        changes.commit(plan);
+        System.out.printf(
+                "datacenters: %d moves in %d ms%n",
+                plan.getMovesCount(), changes.awaitDone(PATIENCE).toMillis());
+        assertThat(datacentersOfRows(cluster)).containsOnly(all);
+    }
+
+    private static List<Long> datacentersOfRows(Cluster cluster) {
+        return Changes.ring(cluster.node(1)).rows().stream()
+                .map(row -> cluster.nodes().stream()
+                        .filter(node -> row.contains(node.id()))
+                        .map(node -> cluster.plan().datacenters().get(node.number() - 1))
+                        .distinct()
+                        .count())
+                .toList();
+    }
+
+    private static void hasAll(Cluster cluster, List<String> keys) {
+        try (QuorateClient client = cluster.client()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            for (String key : keys) {
+                assertThat(bucket.get(key, READ).orElse("missing")).as(key).isEqualTo("v");
+            }
+        }
+    }
+
+    private static void compareLevels(Cluster cluster, String shape) {
+        try (QuorateClient client = QuorateClient.builder()
+                .seeds(cluster.seeds())
+                .datacenter("east")
+                .build()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            for (Consistency level : List.of(Consistency.QUORUM, Consistency.LOCAL_QUORUM)) {
+                Set<String> counted = new TreeSet<>();
+                timed(
+                        shape + ", " + level + " put",
+                        key -> counted.addAll(
+                                bucket.put(Codec.utf8().encode(key), level.name(), WRITE.withConsistency(level))
+                                        .report()
+                                        .nodes()));
+                Latencies read = timed(shape + ", " + level + " get", key -> {
+                    Versioned<String> found = bucket.get(key, READ.withConsistency(level));
+                    assertThat(found.value()).isEqualTo(level.name());
+                    counted.addAll(found.report().nodes());
+                });
+                if (level == Consistency.QUORUM) {
+                    assertThat(read.median()).isGreaterThanOrEqualTo(ROUND_TRIP);
+                } else {
+                    read.assertNoRoundTrip();
+                    assertThat(counted).isSubsetOf(EAST);
+                }
+            }
+        }
+    }
+
+    /** By plain calls to one node, which has to forward two thirds of them. */
+    private static void readsTheNearCopy(ClusterNode asked) {
+        Latencies read = asked.askClientPort(channel -> timed("1+1+1, R=1 get at any node", key -> {
+            GetRequest.Builder get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+            get.getOptionsBuilder().setR(1);
+            assertThat(KvServiceGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(10, TimeUnit.SECONDS)
+                            .get(get.build())
+                            .getReport()
+                            .getCoordinator())
+                    .isIn(EAST);
+        }));
+        read.assertNoRoundTrip();
+    }
+
+    private record Latencies(Duration least, Duration median) {
+        /** A busy machine may slow down most reads. But if reads had to wait for another datacenter, not even one could be quicker than the way there. */
+        void assertNoRoundTrip() {
+            assertThat(Trial.FULL ? median : least).isLessThan(ROUND_TRIP);
+        }
+    }
+
+    private static Latencies timed(String what, Consumer<String> request) {
+        long[] nanos = new long[REQUESTS];
+        for (int i = 0; i < REQUESTS; i++) {
+            long began = System.nanoTime();
+            request.accept("distant-" + i);
+            nanos[i] = System.nanoTime() - began;
+        }
+        Arrays.sort(nanos);
+        System.out.printf(
+                "datacenters: %-30s p50 %5.1f ms, p99 %5.1f ms%n",
+                what, nanos[REQUESTS / 2] / 1e6, nanos[REQUESTS * 99 / 100] / 1e6);
+        return new Latencies(Duration.ofNanos(nanos[0]), Duration.ofNanos(nanos[REQUESTS / 2]));
+    }
+}

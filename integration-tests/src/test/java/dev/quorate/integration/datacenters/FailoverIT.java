@@ -1,0 +1,208 @@
+package dev.quorate.integration.datacenters;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.certificates.Authority;
+import dev.quorate.cli.local.SecretFile;
+import dev.quorate.integration.cluster.SeededNode;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.server.zstd.ZstdDictionary;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of docs/datacenters.md and docs/failover.md with TLS, tokens and two event loops. East has one node unless
+ * {@code -Dfailover.nodes=3} is set, and west has three.
+ */
+@EnabledOnOs(OS.LINUX)
+class FailoverIT {
+    private static final Path DOCS = Path.of(System.getProperty("repository"), "docs");
+    private static final Pattern MACHINE = Pattern.compile("\\b([ew])([123])\\b");
+    private static final int EAST_NODES = Integer.getInteger("failover.nodes", 1);
+    private static final int KEYS = 200;
+
+    @TempDir
+    Path folder;
+
+    /** By the letter that the manual's host names begin with. */
+    private final Map<String, List<SeededNode>> sites = new TreeMap<>();
+
+    private final Map<String, String> expected = new TreeMap<>();
+
+    @AfterEach
+    void killAll() {
+        sites.values().forEach(nodes -> nodes.forEach(SeededNode::kill));
+    }
+
+    @Test
+    void clientsGoOnInWestWithTheirTokensAndANewEastIsFilled() throws Exception {
+        Authority authority = Authority.create(Instant.now());
+        SecretFile.write(folder.resolve("ca.pem"), authority.pem());
+        Files.writeString(folder.resolve("ca.crt"), authority.publicPem());
+        List<byte[]> samples = IntStream.range(0, 1000)
+                .mapToObj(number -> cart(number, "sample").getBytes(StandardCharsets.UTF_8))
+                .toList();
+        Files.write(
+                folder.resolve("carts.zdict"),
+                ZstdDictionary.train(samples, 2048).unsafeArray());
+        start("e", EAST_NODES);
+        start("w", 3);
+        succeeds("-e e1 cluster init --name east --slots 16");
+        succeeds("-e e1 bucket create carts --dictionary carts.zdict");
+        String revoked = succeeds("-e e1 user add shop --write carts").out().strip();
+
+        runSection("datacenters.md", "## Linked clusters");
+        assertThat(succeeds("-e w1 bucket ls").out()).containsPattern("carts +1000 +3 +2 +2 .* yes");
+        assertThat(succeeds("-e e1 link status").out()).contains("users differ: shop");
+        runSection("failover.md", "## Prepare");
+        String token = succeeds("-e e1 user token shop").out().strip();
+        succeeds("-e e1 user token shop --revoke 1");
+        assertThat(kvctl("-e w1 user rm shop").err()).contains("takes its users from east");
+        write("e", token, 0, "before");
+        restoreInEastAndMendTheLink();
+
+        sites.get("e").forEach(SeededNode::kill);
+        assertHoldsAll("w", token);
+        assertRefuses("w1", revoked);
+        write("w", token, KEYS / 2, "after");
+        runSection("failover.md", "## Move the clients");
+        String later = succeeds("-e w1 user add till --write carts").out().strip();
+
+        start("e", EAST_NODES);
+        runSection("failover.md", "## Found the lost cluster again");
+        assertHoldsAll("e", token);
+        assertRefuses("e1", revoked);
+        write("e", later, KEYS, "back");
+        succeeds("-e e1 link wait");
+        assertHoldsAll("w", token);
+        assertThat(succeeds("-e w1 cluster status").err()).doesNotContain("does not carry", "users differ", "although");
+    }
+
+    private void restoreInEastAndMendTheLink() throws IOException {
+        succeeds("-e e1 link wait");
+        succeeds("-e e1 backup create backup");
+        succeeds("-e e1 bucket drop carts --yes");
+        assertThat(succeeds("-e e1 backup restore backup --bucket carts").err())
+                .contains("the link to west does not carry carts")
+                .doesNotContain("not compressed");
+        assertThat(kvctl("-e e1 link wait").exitCode()).isEqualTo(9);
+        assertThat(succeeds("-e e1 cluster status").err()).contains("does not carry the bucket carts");
+        Files.delete(folder.resolve("carts.zdict"));
+        runSection("datacenters.md", "### A bucket is not carried");
+    }
+
+    private void start(String site, int count) throws IOException {
+        List<SeededNode> nodes = new ArrayList<>();
+        sites.put(site, nodes);
+        while (nodes.size() < count) {
+            nodes.add(new SeededNode(folder));
+        }
+        String seeds = nodes.stream().map(node -> node.host).collect(Collectors.joining(","));
+        for (SeededNode node : nodes) {
+            node.start(
+                    Map.of("QUORATE_LOOPS", "2"),
+                    "--ca",
+                    folder.resolve("ca.pem").toString(),
+                    "--seeds",
+                    seeds);
+        }
+        nodes.forEach(node -> node.awaitLine("kvctl cluster init"));
+    }
+
+    private void runSection(String page, String heading) throws IOException {
+        List<String> commands = Files.readAllLines(DOCS.resolve(page)).stream()
+                .dropWhile(line -> !line.equals(heading))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("#"))
+                .filter(line -> line.startsWith("    kvctl "))
+                .toList();
+        assertThat(commands).as(heading).isNotEmpty();
+        commands.forEach(line -> succeeds(line.substring("    kvctl ".length())));
+    }
+
+    private Ended succeeds(String line) {
+        long startNanos = System.nanoTime();
+        Ended ended = kvctl(line);
+        System.out.printf("FailoverIT: %.1f s for %s%n%s", (System.nanoTime() - startNanos) / 1e9, line, ended.err());
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
+    }
+
+    private Ended kvctl(String line) {
+        String withHosts = MACHINE.matcher(line).replaceAll(name -> {
+            List<SeededNode> nodes = sites.get(name.group(1));
+            return nodes.get((Integer.parseInt(name.group(2)) - 1) % nodes.size()).host;
+        });
+        return InProcessKvctl.run(
+                folder,
+                Map.of("KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
+                withHosts.split(" "));
+    }
+
+    private QuorateClient client(String site, String token) {
+        return QuorateClient.builder()
+                .seeds(sites.get(site).stream().map(node -> node.host + ":7400").toList())
+                .ca(folder.resolve("ca.crt"))
+                .token(token)
+                .connectTimeout(Trial.TIMEOUT)
+                .requestTimeout(Trial.TIMEOUT)
+                .build();
+    }
+
+    /** Writes keys of which an earlier client has written half, and deletes the first of them. */
+    private void write(String site, String token, int first, String stage) {
+        try (QuorateClient client = client(site, token)) {
+            Bucket<String> carts = client.bucket("carts", Codec.utf8());
+            for (int number = first; number < first + KEYS; number++) {
+                carts.put("k" + number, cart(number, stage));
+                expected.put("k" + number, cart(number, stage));
+            }
+            carts.delete("k" + first);
+            expected.remove("k" + first);
+        }
+    }
+
+    private void assertHoldsAll(String site, String token) {
+        try (QuorateClient client = client(site, token)) {
+            Bucket<String> carts = client.bucket("carts", Codec.utf8());
+            for (int number = 0; number < 2 * KEYS; number++) {
+                assertThat(carts.get("k" + number).toOptional())
+                        .as("k%d in %s", number, site)
+                        .isEqualTo(Optional.ofNullable(expected.get("k" + number)));
+            }
+        }
+    }
+
+    private void assertRefuses(String machine, String token) throws IOException {
+        SecretFile.write(folder.resolve("revoked.token"), token);
+        assertThat(kvctl("-e " + machine + " --ca ca.crt --token-file revoked.token get k1 --bucket carts")
+                        .err())
+                .contains("TOKEN_UNKNOWN");
+    }
+
+    private static String cart(int number, String stage) {
+        return "{\"customer\":%d,\"stage\":\"%s\",\"items\":[{\"sku\":\"apples\",\"quantity\":%d},{\"sku\":\"bread\",\"quantity\":1}]}"
+                .formatted(number, stage, number % 7);
+    }
+}

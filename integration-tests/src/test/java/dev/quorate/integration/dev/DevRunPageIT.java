@@ -1,0 +1,186 @@
+package dev.quorate.integration.dev;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.integration.Extended;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.Sdk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the tests and commands of docs/testing-applications.md, each with a node of its own from {@code kvctl dev run}. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Extended
+final class DevRunPageIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    /** In place of Maven, which would take longer to find the SDK of this build than all these tests take. */
+    private static final String JUNIT = """
+            import org.junit.platform.engine.discovery.DiscoverySelectors;
+            import org.junit.platform.launcher.core.*;
+            import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+            class Junit {
+                public static void main(String[] arguments) {
+                    var listener = new SummaryGeneratingListener();
+                    var tests = LauncherDiscoveryRequestBuilder.request().selectors(DiscoverySelectors.selectClass("ShopTest"));
+                    LauncherFactory.create().execute(tests.build(), listener);
+                    listener.getSummary().printFailuresTo(new java.io.PrintWriter(System.out, true));
+                    System.out.println(listener.getSummary().getTestsSucceededCount() + " passed");
+                    System.exit((int) listener.getSummary().getTotalFailureCount());
+                }
+            }
+            """;
+
+    @TempDir
+    Path work;
+
+    private Path shop;
+
+    @BeforeEach
+    void installKvctl() throws IOException {
+        shop = Files.createDirectory(work.resolve("shop"));
+        Files.createDirectory(work.resolve("tmp"));
+        Files.createDirectory(work.resolve("bin"));
+        program("kvctl", "exec " + line(Programs.kvctl()) + " \"$@\"");
+        program("kvnode", "exec " + line(Programs.kvnode()) + " \"$@\"");
+    }
+
+    @Test
+    void pytest() throws Exception {
+        install(Sdk.PYTHON, "python3 -m venv venv; venv/bin/pip install --no-compile \"$QUORATE/sdk-python\" pytest");
+
+        assertThat(runSection("pytest")).contains("2 passed");
+    }
+
+    @Test
+    void junit() throws Exception {
+        Path launcher = Path.of(Class.forName("org.junit.platform.launcher.Launcher")
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        String classPath = ".:" + launcher + ":" + Programs.THIS_RELEASE;
+        String jdk = System.getProperty("java.home") + "/bin/";
+        Files.writeString(shop.resolve("Junit.java"), JUNIT);
+        program(
+                "mvn",
+                line(List.of(jdk + "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", classPath, "-d", "."))
+                        + " Junit.java src/test/java/*.java && "
+                        + line(List.of(jdk + "java", "-XX:TieredStopAtLevel=1", "-cp", classPath, "Junit")));
+
+        assertThat(runSection("JUnit")).contains("1 passed");
+    }
+
+    @Test
+    void go() throws Exception {
+        install(Sdk.GO, Sdk.GO.recipe().commands().replace("go run cart.go", "rm cart.go"));
+
+        assertThat(runSection("Go")).containsPattern("ok\\s+shop");
+    }
+
+    @Test
+    void node() throws Exception {
+        // SdkIT installs it as its page says, which checks its types twice.
+        install(Sdk.TYPESCRIPT, """
+                mkdir node_modules; ln -s "$QUORATE/sdk-typescript" node_modules/quorate; cd "$QUORATE/sdk-typescript"
+                npm ci --ignore-scripts --prefer-offline; node_modules/.bin/tsc --noCheck --declaration false --declarationMap false
+                """);
+
+        assertThat(runSection("Node.js")).contains("pass 1");
+    }
+
+    @Test
+    void aTestCanRestartItsNodeAndItsFailureIsTheExitCode() throws Exception {
+        Ended ended = run("""
+                KVCTL_CA=production.crt kvctl dev run --wait 3m --bucket prices:latest,changes=1h -- sh -ec '
+                    kvctl dev kill 1; kvctl dev start 1 --wait 3m; cat $KVCTL_DEV_DIR/cluster.json >cluster.json
+                    kvctl put pen 2 -b prices; kvctl watch -b prices --existing --until-complete; exit 7'
+                """);
+
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(7);
+        assertThat(ended.out()).contains("put\tpen\t2\n");
+        assertThat(ProcessIdentity.of(nodeInTheCopy())).isEmpty();
+        assertThat(work.resolve("tmp")).isEmptyDirectory();
+    }
+
+    @Test
+    void theNodeDoesNotOutliveAKilledRun() throws Exception {
+        Ended ended = run(
+                "exec kvctl dev run --wait 3m -- sh -c 'cat $KVCTL_DEV_DIR/cluster.json >cluster.json; kill -9 $PPID'");
+
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(137);
+        long node = nodeInTheCopy();
+        await().atMost(PATIENCE).until(() -> ProcessIdentity.of(node).isEmpty());
+    }
+
+    private long nodeInTheCopy() throws IOException {
+        Matcher pid = Pattern.compile("\"pid\":(\\d+)").matcher(Files.readString(shop.resolve("cluster.json")));
+        assertThat(pid.find()).isTrue();
+        return Long.parseLong(pid.group(1));
+    }
+
+    private void install(Sdk sdk, String commands) throws IOException, InterruptedException {
+        assumeTrue(sdk.install(work, "", commands) != null, "the language or its registry is missing");
+    }
+
+    /** Saves the test of this section of the page, runs the command below it, and returns the output. */
+    private String runSection(String title) throws IOException, InterruptedException {
+        Matcher section = Pattern.compile(
+                        "(?s)\n## " + title + "\n\nSave this as `(.*?)`.*?```\\w+\n(.*?)```\n\n    (.*?)\n")
+                .matcher(Files.readString(Sdk.REPOSITORY.resolve("docs/testing-applications.md")));
+        assertThat(section.find()).as(title).isTrue();
+        Path file = shop.resolve(section.group(1));
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, section.group(2));
+
+        Ended ended = run(section.group(3));
+
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        assertThat(work.resolve("tmp")).isDirectoryNotContaining("glob:**/quorate-run-*");
+        return ended.out();
+    }
+
+    private Ended run(String script) throws IOException, InterruptedException {
+        Map<String, String> variables = Map.of(
+                "PATH",
+                work.resolve("bin") + ":" + shop.resolve("venv/bin") + ":" + System.getenv("PATH"),
+                "KVCTL_HOME",
+                work.resolve("bin").toString(),
+                "KVCTL_TIMEOUT",
+                "30s",
+                // Else Go first analyses all packages that the SDK needs.
+                "GOFLAGS",
+                "-vet=off",
+                "TMPDIR",
+                work.resolve("tmp").toString());
+        return Programs.run(List.of("sh", "-c", script), variables, shop, PATIENCE);
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path file = Files.writeString(work.resolve("bin").resolve(name), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private static String line(List<String> words) {
+        return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+    }
+}

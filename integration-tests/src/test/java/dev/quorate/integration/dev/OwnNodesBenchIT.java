@@ -1,0 +1,188 @@
+package dev.quorate.integration.dev;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.integration.Extended;
+import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Whether the benchmarks that start nodes run to their ends. What they measure here means nothing. They are one class, because as several they would
+ * keep both JVMs of the build while one waits for the ports.
+ */
+@Timeout(value = 11, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
+final class OwnNodesBenchIT {
+    private static final String REPOSITORY = System.getProperty("repository");
+
+    /** No process here runs long enough to gain from the optimising compiler. */
+    private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    @Extended
+    void aLoadIsScannedAndReadAfterARestart() throws Exception {
+        assertThat(bench("load --keys=2000 --duration=200ms --timeout=60s"))
+                .contains("| 10 |", "Scan of a bucket of 1000 keys", "Cold gets, 64 in flight")
+                .doesNotContain("MISSING");
+    }
+
+    @Test
+    @Extended
+    void theCostsOfStorageComeFromMetricsThatTheNodeHas() throws Exception {
+        assertThat(bench("storage --trials=deep --percent=0.2 --timeout=60s"))
+                .containsPattern("writes of each record \\| [2-9]\\.")
+                .containsPattern("most files \\| [1-9]")
+                .containsPattern("blocks read for a get \\| (0\\.[1-9]|1\\.)");
+    }
+
+    @Test
+    @Extended
+    void aConsumerGetsEveryPut() throws Exception {
+        assertThat(bench("changes --rounds=1 --rate=50 --duration=1s --timeout=60s"))
+                .contains("50 of 50 were delivered");
+    }
+
+    /** A node with TLS and two loops stops and starts under the load of the Java SDK. */
+    @Test
+    @Extended
+    void aRestartFailsNoRequest() throws Exception {
+        String report = bench(
+                "restart --key-count=500 --warm-up=100ms --rate=100 --quiet=1s --restarts=1 --timeout=30s"
+                        + " --variant=cold:QUORATE_WARM_UP=0s --timeline=seconds.csv -o json",
+                Map.of("QUORATE_HANDOFF_SETTLE", "0s", "QUORATE_HANDOFF_JITTER", "0s"));
+
+        assertThat(report).contains("\"variant\":\"cold\"", "\"failures\":0,").doesNotContain("\"operations\":0,");
+        assertThat(folder.resolve("seconds.csv")).content().contains(",quiet,", ",away,", ",starting,", ",replay,");
+    }
+
+    @Test
+    @Extended
+    void scaleMeasuresEveryCase() throws Exception {
+        String report =
+                bench("scale --keys 1000 --duration 100ms --warm-up 1ms --timeout 30s", Map.of("QUORATE_LOOPS", ""));
+
+        assertThat(report.lines().filter(line -> line.contains(" keys, "))).hasSize(8);
+        assertThat(report).contains("Nodes: level " + Feature.LATEST_LEVEL + ", TLS and a token, 2 event loops.");
+    }
+
+    /** With etcd, if that is installed. */
+    @Test
+    void typesMeasuresEveryTypeWithoutAFailure() throws Exception {
+        boolean withEtcd = succeeds("command -v etcd");
+
+        String report = bench("types --keys=200 --in-flight=8 --rounds=2 --warm-up=0 --duration=100ms --timeout=30s"
+                + (withEtcd ? " --etcd=etcd" : ""));
+
+        assertThat(report.lines().filter(line -> line.contains(" %|")))
+                .hasSize(withEtcd ? 19 : 16)
+                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
+        assertThat(folder.resolve(".quorate/types-etcd")).doesNotExist();
+    }
+
+    /** A query or a set that gives fewer than 20 values counts as a failure. */
+    @Test
+    @Extended
+    void typesMeasuresGroupsWithoutAFailure() throws Exception {
+        String report = bench(
+                "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
+
+        assertThat(report.lines().filter(line -> line.contains(" +- ")))
+                .hasSize(4)
+                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
+    }
+
+    @Test
+    void compareMeasuresEveryStoreAndDrawsTheSameChartFromTheSavedResult() throws Exception {
+        assumeTrue(succeeds("valkey-server --version && etcd --version"), "needs valkey-server and etcd");
+
+        String report = compare("--peers valkey,etcd --mixes A --keys uniform --key-count 200 --in-flight 4 --rounds 1"
+                + " --warm-up 1s --duration 200ms --timeout 30s --save result.json --svg first.svg");
+
+        JsonObject result = JsonParser.parseString(Files.readString(folder.resolve("result.json")))
+                .getAsJsonObject();
+        assertThat(objects(result, "stores")).hasSize(4).allSatisfy(store -> {
+            assertThat(report).contains(store.get("promise").getAsString());
+            assertThat(objects(store, "turns")).hasSize(2).allSatisfy(turn -> {
+                assertThat(turn.getAsJsonObject("failures").keySet()).isEmpty();
+                assertThat(turn.get("residentBytes").getAsLong()).isPositive();
+            });
+        });
+        assertThat(folder.resolve(".quorate/compare/valkey")).doesNotExist();
+        assertThat(folder.resolve(".quorate/compare/etcd")).doesNotExist();
+        assertThat(compare("--from result.json --svg second.svg")).isEqualTo(report);
+        assertThat(Files.readString(folder.resolve("second.svg")))
+                .contains(">Valkey ", ">etcd ", "uniform, 1 KB")
+                .isEqualTo(Files.readString(folder.resolve("first.svg")));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "redis.full",
+            matches = "true",
+            disabledReason = "it starts four gateways; set -Dredis.full=true")
+    void compareMeasuresEveryAimOfTheGateway() throws Exception {
+        String report = compare(
+                "--gateway --key-count 200 --in-flight 8 --rounds 2 --warm-up 7s --duration 300ms --timeout 30s");
+        System.out.println(report);
+
+        assertThat(report.lines().filter(line -> line.matches(".*, (met|missed)\\|")))
+                .hasSize(4);
+        assertThat(report.lines().filter(line -> line.matches("\\|[^|]+\\|[1-9][0-9]*\\|.*")))
+                .hasSize(7);
+        assertThat(folder.resolve(".quorate/compare")).doesNotExist();
+    }
+
+    private static boolean succeeds(String script) throws Exception {
+        return Programs.run(List.of("sh", "-c", script), Map.of()).exitCode() == 0;
+    }
+
+    private String bench(String arguments) throws Exception {
+        return bench(arguments, Map.of());
+    }
+
+    private String bench(String arguments, Map<String, String> variables) throws Exception {
+        return run("kvctl", "bench " + arguments, variables);
+    }
+
+    private String compare(String arguments) throws Exception {
+        return run("benchmarks/compare", arguments, Map.of());
+    }
+
+    private String run(String program, String arguments, Map<String, String> variables) throws Exception {
+        List<String> command = new ArrayList<>(List.of(REPOSITORY + "/" + program));
+        command.addAll(List.of(arguments.split(" ")));
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.putAll(Map.of("KVCTL_BUILD", "never", "KVCTL_OPTS", QUICK_COMPILER, "KVNODE_OPTS", QUICK_COMPILER));
+        Ended ended = Programs.run(command, environment, folder, Duration.ofMinutes(10));
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended.out();
+    }
+
+    private static List<JsonObject> objects(JsonObject json, String name) {
+        return json.getAsJsonArray(name).asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+    }
+}

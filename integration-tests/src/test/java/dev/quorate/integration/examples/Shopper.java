@@ -1,0 +1,124 @@
+package dev.quorate.integration.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.HttpCookie;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** One session in the {@link SessionsShop}, which checks every page that it gets. Used by one thread at a time. */
+final class Shopper {
+    private static final int FULL_CART = 10;
+    private static final Pattern ITEM = Pattern.compile("<li>(.*?)</li>");
+
+    private final HttpClient http;
+    private final URI shop;
+    private final String name;
+    private final Set<String> cart = new HashSet<>();
+    private final Set<String> addedRepeatedly = new HashSet<>();
+    private String cookie = "";
+    private int itemsAdded;
+
+    Shopper(HttpClient http, URI shop, String name) {
+        this.http = http;
+        this.shop = shop;
+        this.name = name;
+    }
+
+    /** The first attempt of a login that the SDK has repeated may still undo the logout, as the example's README says. Such a session is not used. */
+    void logIn() throws IOException, InterruptedException {
+        HttpResponse<String> response;
+        do {
+            response = post("/login", "user=" + name);
+        } while (wasRepeated(response));
+        cookie = HttpCookie.parse(response.headers().firstValue("Set-Cookie").orElseThrow())
+                .get(0)
+                .getValue();
+    }
+
+    void changeCart() throws IOException, InterruptedException {
+        if (cart.size() == FULL_CART) {
+            post("/empty", "");
+            cart.clear();
+        } else {
+            String item = "item" + itemsAdded++;
+            if (wasRepeated(post("/add", "item=" + item))) {
+                addedRepeatedly.add(item);
+            }
+            cart.add(item);
+        }
+        String page = send(request("/"), 200).body();
+        assertThat(page).contains("<h1>Cart of " + name + "</h1>");
+        assertIsTheCart(ITEM.matcher(page).results().map(item -> item.group(1)).toList());
+    }
+
+    /**
+     * An add that the SDK has repeated may have left a second copy on the killed node, which no removal could see. Only such an item may show after
+     * its removal.
+     */
+    void assertIsTheCart(List<String> items) {
+        assertThat(items)
+                .as("the cart of %s, with repeated adds of %s", name, addedRepeatedly)
+                .filteredOn(item -> cart.contains(item) || !addedRepeatedly.contains(item))
+                .containsExactlyInAnyOrderElementsOf(cart);
+    }
+
+    void logOut() throws IOException, InterruptedException {
+        post("/logout", "");
+        cart.clear();
+        assertLoggedOut();
+    }
+
+    /** Sends the cookie, although a browser would have dropped it. */
+    void assertLoggedOut() throws IOException, InterruptedException {
+        send(request("/"), 401);
+    }
+
+    /** Of the login and of the cart, in their buckets. */
+    String key() {
+        return cookie;
+    }
+
+    int adds() {
+        return itemsAdded;
+    }
+
+    int repeatedAdds() {
+        return addedRepeatedly.size();
+    }
+
+    private static boolean wasRepeated(HttpResponse<String> response) {
+        return response.headers().firstValue("Repeated").orElseThrow().equals("true");
+    }
+
+    private HttpResponse<String> post(String path, String form) throws IOException, InterruptedException {
+        return send(
+                request(path)
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .POST(HttpRequest.BodyPublishers.ofString(form)),
+                303);
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(shop.resolve(path))
+                .timeout(Duration.ofMinutes(1))
+                .header("Cookie", "session=" + cookie);
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request, int status)
+            throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode())
+                .as("%s of %s: %s", response.request(), name, response.body())
+                .isEqualTo(status);
+        return response;
+    }
+}

@@ -1,0 +1,240 @@
+package dev.quorate.integration.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.integration.Alone;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.ReadOptions;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Clients that ask for far more data than fits into the memory of the nodes, 160 MiB each. {@code kvctl bench memory} does the same for any duration.
+ */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Alone
+final class MemoryIT {
+    private static final int SIBLINGS = 32;
+    private static final int SIBLING_BYTES = 10_000;
+    private static final int IN_FLIGHT = 1500;
+    private static final int IDLE_CLIENTS = 3;
+    private static final int GETS_OF_IDLE = 500;
+    private static final int WINDOW_BYTES = 64 << 10;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final GetRequest LARGE = get("large");
+    private static final GetRequest SMALL = get("small");
+
+    @TempDir
+    private static Path folder;
+
+    private static Cluster cluster;
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 31));
+        ManagedChannel channel = connect(1);
+        try {
+            KvServiceGrpc.KvServiceBlockingStub kv = KvServiceGrpc.newBlockingStub(channel);
+            put(kv, SMALL, 10, ByteString.EMPTY);
+            ByteString context = put(kv, LARGE, 0, ByteString.EMPTY);
+            for (int i = 0; i < SIBLINGS; i++) {
+                put(kv, LARGE, SIBLING_BYTES, context);
+            }
+            assertThat(kv.get(LARGE).getSiblingsCount()).isEqualTo(SIBLINGS);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @AfterEach
+    void disconnect() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+
+    @Test
+    void oneClientWithManyLargeGetsInFlightNeitherEndsANodeNorBlocksOthers() {
+        KvServiceGrpc.KvServiceStub greedy = KvServiceGrpc.newStub(open(1));
+        KvServiceGrpc.KvServiceBlockingStub other = KvServiceGrpc.newBlockingStub(open(1));
+        AtomicInteger left = new AtomicInteger(3 * IN_FLIGHT);
+        AtomicInteger underWay = new AtomicInteger(IN_FLIGHT);
+        AtomicInteger answered = new AtomicInteger();
+        Set<Status.Code> failures = ConcurrentHashMap.newKeySet();
+        for (int i = 0; i < IN_FLIGHT; i++) {
+            new Repeated(greedy, left, underWay, answered, failures).ask();
+        }
+        int small = 0;
+        do {
+            assertThat(strictly(other).getSiblingsCount()).isEqualTo(1);
+            small++;
+        } while (underWay.get() > 0);
+        assertThat(small).isGreaterThan(1);
+        assertThat(answered.get()).isPositive();
+        assertThat(failures).isSubsetOf(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(cluster.nodes()).allMatch(ClusterNode::alive);
+        await().atMost(PATIENCE).until(() -> cluster.node(1).metric("admission_bytes") == 0);
+    }
+
+    @Test
+    void clientsThatReadNoAnswersAreDisconnectedAndDoNotBlockOthers() {
+        double before = cluster.node(2).metric("clients_disconnected_total");
+        for (int client = 0; client < IDLE_CLIENTS; client++) {
+            // gRPC's default window grows to 8 MiB, so the client would buffer answers that it does not read.
+            ManagedChannel idle = NettyChannelBuilder.forTarget(cluster.node(2).clientAddress())
+                    .flowControlWindow(WINDOW_BYTES)
+                    .usePlaintext()
+                    .build();
+            channels.add(idle);
+            AtomicBoolean answered = new AtomicBoolean();
+            for (int i = 0; i < GETS_OF_IDLE; i++) {
+                askWithoutReading(idle, answered);
+            }
+        }
+        await().atMost(PATIENCE).until(() -> cluster.node(2).metric("admission_bytes") > SIBLINGS * SIBLING_BYTES);
+        KvServiceGrpc.KvServiceBlockingStub other = KvServiceGrpc.newBlockingStub(open(2));
+        await().atMost(PATIENCE)
+                .until(() -> strictly(other).getSiblingsCount() == 1
+                        && cluster.node(2).metric("clients_disconnected_total") == before + IDLE_CLIENTS);
+        await().atMost(PATIENCE).until(() -> cluster.node(2).metric("admission_bytes") == 0);
+        assertThat(strictly(other).getSiblingsCount()).isEqualTo(1);
+        assertThat(cluster.nodes()).allMatch(ClusterNode::alive);
+    }
+
+    /** Until the client has an answer: all its first gets may be refused while those of another client are read. */
+    private static void askWithoutReading(ManagedChannel idle, AtomicBoolean answered) {
+        ClientCall<GetRequest, GetResponse> call = idle.newCall(KvServiceGrpc.getGetMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onHeaders(Metadata headers) {
+                        answered.set(true);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !answered.get()) {
+                            askWithoutReading(idle, answered);
+                        }
+                    }
+                },
+                new Metadata());
+        call.sendMessage(LARGE);
+        call.halfClose();
+    }
+
+    /** Starts one get after the other, up to a number. */
+    private record Repeated(
+            KvServiceGrpc.KvServiceStub kv,
+            AtomicInteger left,
+            AtomicInteger underWay,
+            AtomicInteger answered,
+            Set<Status.Code> failures)
+            implements StreamObserver<GetResponse> {
+        void ask() {
+            kv.get(LARGE, this);
+        }
+
+        @Override
+        public void onNext(GetResponse answer) {
+            answered.incrementAndGet();
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            failures.add(Status.fromThrowable(failure).getCode());
+            onCompleted();
+        }
+
+        @Override
+        public void onCompleted() {
+            if (left.decrementAndGet() >= IN_FLIGHT) {
+                ask();
+            } else {
+                underWay.decrementAndGet();
+            }
+        }
+    }
+
+    private static GetRequest get(String key) {
+        return GetRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setOptions(ReadOptions.newBuilder().setMode(Mode.MODE_STRICT))
+                .build();
+    }
+
+    private static GetResponse strictly(KvServiceGrpc.KvServiceBlockingStub kv) {
+        return kv.withDeadlineAfter(30, TimeUnit.SECONDS).get(SMALL);
+    }
+
+    private static ByteString put(
+            KvServiceGrpc.KvServiceBlockingStub kv, GetRequest key, int bytes, ByteString context) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(key.getKey())
+                .setValue(ByteString.copyFrom(new byte[bytes]))
+                .setContext(context)
+                .build();
+        // On a slow disk, the log refuses some writes for a moment.
+        return await().ignoreExceptionsMatching(MemoryIT::isRefusal)
+                .until(() -> kv.put(put).getContext(), written -> true);
+    }
+
+    private static boolean isRefusal(Throwable thrown) {
+        return thrown instanceof StatusRuntimeException refused
+                && refused.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+    }
+
+    private ManagedChannel open(int node) {
+        ManagedChannel channel = connect(node);
+        channels.add(channel);
+        return channel;
+    }
+
+    private static ManagedChannel connect(int node) {
+        return NettyChannelBuilder.forTarget(cluster.node(node).clientAddress())
+                .usePlaintext()
+                .build();
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorate.integration.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.integration.docs.ReadmeCommands;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.ThisRelease;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Installs the Debian package with dpkg, uses it and purges it. The commands have their own mounts, network and processes, and their changes of the system
+ * go into overlays, so the machine stays as it is.
+ */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class DebianPackageIT {
+    /** The empty /run keeps the package's scripts away from the machine's systemd. */
+    private static final String ISOLATE = """
+            ip link set lo up
+            mkdir -p layers
+            mount -t tmpfs tmpfs layers
+            for top in etc usr var; do
+                mkdir layers/$top layers/$top.work
+                mount -t overlay -o "lowerdir=/$top,upperdir=$PWD/layers/$top,workdir=$PWD/layers/$top.work" overlay /$top
+            done
+            for hidden in /run "$CHECKOUT" "$LIBRARIES"; do
+                mount -t tmpfs tmpfs "$hidden"
+            done
+            echo "127.0.0.1 localhost $(uname -n)" >/etc/hosts
+            export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME="$PWD"
+            unset JAVA_HOME XDG_STATE_HOME XDG_CACHE_HOME
+            """;
+
+    /** The package of 0.0.2 has the version 0.1.0~SNAPSHOT, and apt must take this one for an upgrade. */
+    private static final String INSTALL = """
+            dpkg --install quorate.deb >&2
+            version=$(dpkg-query --show --showformat '${Version}' quorate)
+            dpkg --compare-versions "$version" gt 0.1.0~SNAPSHOT
+            echo "package $version"
+            kvnode --version
+            (cd / && setpriv --reuid quorate --regid quorate --clear-groups kvnode config check /etc/quorate/kvnode.yaml >&2)
+            stat --dereference --format 'data %U %a' /etc/quorate/data
+            """;
+
+    /** Runs the command of the gateway's unit as the unit's user, with the files that the manual asks for, and sends it a script. */
+    private static final String GATEWAY = """
+            kvctl dev down --wipe >&2
+            kvctl dev up --secure --nodes 1 --bucket web:linearizable --wait 3m --timeout 30s >&2
+            install -g quorate-redis -m 640 .quorate/dev/ca.crt .quorate/dev/token /etc/quorate/redis/
+            unit=/usr/lib/systemd/system/quorate-redis.service
+            user=$(sed -n 's/^User=//p' $unit)
+            as_user="setpriv --reuid $user --regid $user --clear-groups"
+            $as_user test -r /etc/quorate/kvnode.yaml || echo "$user cannot read the node's file"
+            mkfifo url
+            (cd / && export HOME=/nonexistent OPTIONS='--bucket web --timeout 30s --deadline 30s' &&
+                exec $as_user sh -c "exec $(sed -n 's/^ExecStart=//p' $unit)") >url &
+            head -n 1 url
+            bash -c 'exec 3<>/dev/tcp/127.0.0.1/6379; printf "%s\\r\\n" "$@" >&3; head -n 1 <&3' - \\
+                '*4' '$4' EVAL '$34' 'return redis.call("INCR", KEYS[1])' '$1' 1 '$4' hits
+            kill $!
+            wait $!
+            """;
+
+    private static final String PURGE = """
+            kvctl dev down --wipe >&2
+            dpkg --purge quorate >&2
+            find /etc /usr/bin /usr/lib /var/lib -maxdepth 1 -name quorate -o -name kvctl -o -name kvnode
+            """;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void installsRunsTheQuickStartAndLeavesNothingAfterAPurge() throws Exception {
+        Ended probe = isolated("dpkg --status adduser; test -x /usr/bin/java; command -v setpriv");
+        assumeTrue(probe.exitCode() == 0, "this needs root, overlay mounts, dpkg and Debian's Java: " + probe.err());
+        Files.copy(ThisRelease.debianPackage(), folder.resolve("quorate.deb"));
+        ReadmeCommands quickStart = ReadmeCommands.quickStart();
+
+        Ended ended = isolated(INSTALL + quickStart.script("kvctl") + GATEWAY + PURGE);
+
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        quickStart.assertOutputsIn(folder);
+        String version = ThisRelease.version();
+        assertThat(ended.out().lines())
+                .containsExactly(
+                        "package " + version.replace('-', '~'),
+                        "kvnode " + version,
+                        "data quorate 700",
+                        "quorate-redis cannot read the node's file",
+                        "redis://127.0.0.1:6379/0",
+                        ":1");
+    }
+
+    private Ended isolated(String script) throws IOException, InterruptedException {
+        Map<String, String> environment = Map.of(
+                "SCRIPT", ISOLATE + script,
+                "CHECKOUT", ThisRelease.CHECKOUT.toString(),
+                "LIBRARIES", System.getProperty("local.repository"));
+        String command = "exec unshare --mount --net --pid --kill-child --mount-proc sh -ec \"$SCRIPT\"";
+        return Programs.run(List.of("sh", "-c", command), environment, folder, Duration.ofMinutes(8));
+    }
+}

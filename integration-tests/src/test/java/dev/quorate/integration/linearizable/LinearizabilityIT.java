@@ -1,0 +1,244 @@
+package dev.quorate.integration.linearizable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Disturbance;
+import dev.quorate.cli.faults.Pauses;
+import dev.quorate.integration.cluster.Changes;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.proto.admin.v1.StagedChange;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Porcupine judges what clients in Go see while the cluster is broken and changed. By default each fault happens once. With
+ * {@code -Dlinearizability.operations=1000000} the faults repeat until so many operations are answered, and until keys were collected and used again.
+ */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 90, unit = TimeUnit.MINUTES)
+final class LinearizabilityIT {
+    private static final int OPERATIONS = Integer.getInteger("linearizability.operations", 0);
+    private static final int FOUNDERS = 4;
+    private static final int OPERATIONS_PER_FAULT = 1500;
+    private static final int RATE = 1200;
+    /** After this time a tombstone is due. */
+    private static final Duration RIPENING = Duration.ofMinutes(10);
+    /** After this time a key is used again. It leaves room for a collection, which takes up to six minutes. */
+    private static final Duration REST = RIPENING.plusMinutes(8);
+
+    private static final Duration LIMP = Duration.ofMillis(100);
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    @TempDir
+    private Path folder;
+
+    private final Random random = new Random(Trial.SEED);
+    private Cluster cluster;
+    private Porcupine clients;
+
+    @Test
+    void historiesAreLinearizableUnderFaultsUnlessTheBucketHasSiblings() throws Exception {
+        Porcupine.build(folder, "");
+        System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
+        try (Cluster prepared =
+                Cluster.prepare(folder, ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied())) {
+            cluster = prepared;
+            cluster.node(2).launchedBy("env", "QUORATE_LOOPS=1");
+            cluster.node(3).launchedBy("env", "QUORATE_LOOPS=4");
+            cluster.start();
+
+            JsonObject verdict = verdictOn("linearizable", OPERATIONS == 0 ? this::eachFault : this::longRun);
+            Porcupine.assertLinearizable(verdict);
+            assertThat(verdict.get("unversioned").getAsInt())
+                    .as("values without a version")
+                    .isZero();
+            if (OPERATIONS > 0) {
+                assertThat(verdict.get("reused").getAsInt())
+                        .as("keys that were used again")
+                        .isPositive();
+            }
+
+            JsonObject ofSiblings = verdictOn("siblings", this::partition);
+            assertThat(ofSiblings.get("violated").getAsInt())
+                    .as("violated keys with siblings")
+                    .isPositive();
+        }
+    }
+
+    private interface Faults {
+        void cause() throws Exception;
+    }
+
+    private JsonObject verdictOn(String type, Faults faults) throws Exception {
+        cluster.administer("bucket", "create", type, "--type", type);
+        String options = "-bucket %s -ca '%s' -token %s -rate %s -rest %ss"
+                .formatted(
+                        type,
+                        cluster.operator().publicAuthority(),
+                        cluster.operator().token(),
+                        RATE,
+                        REST.toSeconds());
+        try (Porcupine started = new Porcupine(folder, options)) {
+            clients = started;
+            goOn("the start");
+            faults.cause();
+            return clients.verdict("LinearizabilityIT: " + type);
+        }
+    }
+
+    private void longRun() throws Exception {
+        long beganNanos = System.nanoTime();
+        while (System.nanoTime() - beganNanos < RIPENING.minusMinutes(2).toNanos()) {
+            eachFault();
+        }
+        // A restart or a new member voids the collection that is under way (rules G4 and G9).
+        await("a collection before any key is used again")
+                .atMost(REST.minusNanos(System.nanoTime() - beganNanos))
+                .pollInterval(Duration.ofSeconds(5))
+                .until(() -> collected() > 0);
+        // By then, each key that was just collected has ended its rest.
+        long endNanos = System.nanoTime() + REST.minus(RIPENING).toNanos();
+        goOn(collected() + " records collected", OPERATIONS / 20);
+        do {
+            eachFault();
+        } while (answered() < OPERATIONS || System.nanoTime() - endNanos < 0);
+    }
+
+    private long collected() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> (long) node.metric("tombstones_collected_total"))
+                .sum();
+    }
+
+    private void eachFault() throws Exception {
+        limp();
+        kill(false);
+        pause();
+        partition();
+        kill(true);
+        joinReplaceAndLeave();
+    }
+
+    /** One node has all these faults in turn, so that a majority of each key's owners stays fit. */
+    private void limp() throws Exception {
+        ClusterNode node = anyFounder();
+        List<Integer> others = cluster.nodes().stream()
+                .map(ClusterNode::number)
+                .filter(number -> number != node.number())
+                .toList();
+        node.disturb(DiskFault.STALLED);
+        goOn(node.id() + " has a stalled disk");
+        node.disturb(DiskFault.delayedBy(LIMP));
+        goOn(node.id() + " has a slow disk");
+        node.heal();
+        node.pause(new Pauses(LIMP.multipliedBy(2), LIMP.multipliedBy(5)));
+        goOn(node.id() + " pauses again and again");
+        node.heal();
+        cluster.links().disturb(Disturbance.delayedBy(LIMP), List.of(node.number()), others);
+        goOn(node.id() + " is far from its peers");
+        cluster.links().cut(List.of(node.number()), others);
+        goOn(node.id() + " is cut off from its peers");
+        cluster.links().heal();
+        awaitWhole();
+    }
+
+    private void kill(boolean wiped) throws Exception {
+        ClusterNode node = anyFounder();
+        node.kill();
+        if (wiped) {
+            node.wipe();
+        }
+        goOn(node.id() + (wiped ? " wiped" : " killed"));
+        node.start();
+        awaitWhole();
+    }
+
+    private void pause() throws Exception {
+        ClusterNode node = anyFounder();
+        node.pause();
+        // Every fourth call waits for its deadline now.
+        goOn(node.id() + " paused", OPERATIONS_PER_FAULT / 5);
+        node.resume();
+        awaitWhole();
+    }
+
+    private void partition() throws Exception {
+        List<Integer> ones = List.of(1, 2 + random.nextInt(FOUNDERS - 1));
+        List<Integer> others = cluster.nodes().stream()
+                .map(ClusterNode::number)
+                .filter(number -> !ones.contains(number))
+                .toList();
+        cluster.links().cut(ones, others);
+        goOn(ones + " cut off");
+        cluster.links().heal();
+        awaitWhole();
+    }
+
+    private void joinReplaceAndLeave() throws Exception {
+        ClusterNode newcomer = cluster.join(1);
+        change(newcomer.id() + " joins", List.of());
+        newcomer.kill();
+        ClusterNode successor = cluster.join(1);
+        change(successor.id() + " replaces it", List.of(Changes.replace(newcomer, successor)));
+        cluster.forget(newcomer);
+        change(successor.id() + " leaves", List.of(Changes.leave(successor)));
+        successor.kill();
+        cluster.forget(successor);
+    }
+
+    private void change(String what, List<StagedChange> staged) throws IOException {
+        Changes changes = new Changes("LinearizabilityIT", cluster);
+        changes.commitBesideCollection(staged, PATIENCE);
+        goOn(what);
+        changes.awaitDone(PATIENCE);
+    }
+
+    /** A second disk must not be lost before the first is filled again. */
+    private void awaitWhole() {
+        cluster.awaitReady();
+        await("no node recovers")
+                .atMost(PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> node.status().getState().equals("READY")));
+    }
+
+    private ClusterNode anyFounder() {
+        return cluster.node(1 + random.nextInt(FOUNDERS));
+    }
+
+    private void goOn(String phase) throws IOException {
+        goOn(phase, OPERATIONS_PER_FAULT);
+    }
+
+    private void goOn(String phase, int operations) throws IOException {
+        long before = answered();
+        System.out.println("LinearizabilityIT: after " + before + " operations: " + phase);
+        await("answers during: " + phase)
+                .atMost(PATIENCE.plusMillis(10L * operations))
+                .until(() -> answered() >= before + operations);
+    }
+
+    /** Also gives the clients the nodes that have joined. */
+    private long answered() throws IOException {
+        return clients.progress(
+                        cluster.nodes().stream().map(ClusterNode::clientAddress).toList())
+                .answered();
+    }
+}

@@ -1,0 +1,290 @@
+package dev.quorate.integration.linearizable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.process.Orphans;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.Signals;
+import dev.quorate.sdk.Lease;
+import dev.quorate.sdk.QuorateClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How {@code kvctl lock} treats its command. Tests that send signals run kvctl as a process, and the others in this JVM. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+final class LockIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** Ignores SIGTERM, as does its child. It names the child in the file {@code $0}, and notes SIGUSR1 in {@code $0.usr1}. */
+    private static final String STUBBORN_JOB =
+            "trap '' TERM; trap ': >$0.usr1' USR1; sleep 300 & echo $! >$0.new; mv $0.new $0; until wait; do :; done";
+
+    private static Cluster cluster;
+
+    @TempDir
+    private Path folder;
+
+    private final List<ProcessHandle> started = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path nodes) throws IOException {
+        cluster = Cluster.start(nodes, ClusterPlan.of(1, 141));
+        cluster.administer("bucket", "create", "locks", "--type", "linearizable");
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @AfterEach
+    void endProcesses() {
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    @Test
+    void passesOnArgumentsFenceAndExitCode() throws IOException {
+        Path file = folder.resolve("fence");
+        long earlier;
+        try (QuorateClient client = client();
+                Lease lease = client.bucket("locks").lease("job", PATIENCE)) {
+            earlier = lease.fence();
+            assertThat(exitsWith(6, "lock job -b locks -- touch", file.toString()))
+                    .contains("another holder");
+            assertThat(exitsWith(0, "lock job -b locks -E 0 -- touch", file.toString()))
+                    .isEmpty();
+            assertThat(file).doesNotExist();
+        }
+        exitsWith(
+                2,
+                "lock job -b locks --at-least 1h --",
+                folder.resolve("no-such-program").toString());
+        exitsWith(
+                42,
+                "lock job -b locks -- sh -c",
+                "printf '%s\\n' $QUORATE_FENCE \"$1\" >$0; exit 42",
+                file.toString(),
+                "Zoë's $HOME");
+
+        List<String> lines = Files.readAllLines(file);
+        assertThat(Long.parseLong(lines.get(0))).isGreaterThan(earlier);
+        assertThat(lines.get(1)).isEqualTo("Zoë's $HOME");
+        exitsWith(4, "get job -b locks");
+    }
+
+    @Test
+    void aShortJobOnThreeMachinesRunsOnce() throws IOException {
+        Path runs = folder.resolve("runs");
+        String cron = "lock hourly -b locks --at-least 1h --holder web1 -- sh -c";
+        Instant began = Instant.now();
+
+        exitsWith(1, cron, "echo ran >>$0; false", runs.toString());
+        for (int machine = 2; machine <= 3; machine++) {
+            assertThat(exitsWith(6, cron, "echo ran >>$0", runs.toString())).contains("'web1 (finished)'");
+        }
+
+        assertThat(runs).hasContent("ran");
+        try (QuorateClient client = client()) {
+            assertThat(client.bucket("locks").get("hourly").expiresAt().orElseThrow())
+                    .isBetween(began.plusSeconds(3600), Instant.now().plusSeconds(3602));
+        }
+        exitsWith(0, "lock long -b locks --at-least 1ms -- sleep 0.01");
+        exitsWith(4, "get long -b locks");
+    }
+
+    @Test
+    void atLeastLeavesTheValueOfASuccessorAlone() throws Exception {
+        Path file = folder.resolve("job");
+        CompletableFuture<String> lock = CompletableFuture.supplyAsync(() -> exitsWith(
+                0,
+                "lock broken -b locks --ttl 1h --at-least 1h -- sh -c",
+                "echo $$ >$0.new; mv $0.new $0; while [ -e $0 ]; do sleep 0.05; done",
+                file.toString()));
+        processNamedIn(file);
+
+        exitsWith(0, "put broken successor -b locks");
+        Files.delete(file);
+
+        assertThat(lock.get()).contains("was not kept for --at-least");
+        assertThat(exitsWith(0, "get broken -b locks")).isEqualTo("successor\n");
+    }
+
+    @Test
+    void endsTheCommandWhenTheLeaseIsLost() throws Exception {
+        Path file = folder.resolve("lost");
+        CompletableFuture<String> lock = CompletableFuture.supplyAsync(
+                () -> exitsWith(8, "lock lost -b locks --ttl 6s -- sh -c", STUBBORN_JOB, file.toString()));
+        ProcessHandle child = processNamedIn(file);
+
+        exitsWith(0, "put lost successor -b locks");
+
+        assertThat(lock.get()).contains("was lost");
+        assertThat(runs(child)).isFalse();
+        assertThat(exitsWith(0, "get lost -b locks")).isEqualTo("successor\n");
+    }
+
+    @Test
+    void aCommandThatIgnoresSigtermIsKilledBeforeTheLeaseIsFreed() throws Exception {
+        Process lock = lock("stubborn --grace 200ms", STUBBORN_JOB);
+        ProcessHandle child = processNamedIn(folder.resolve("job"));
+
+        lock.destroy();
+
+        assertThat(lock.waitFor()).isEqualTo(143);
+        assertThat(runs(child)).isFalse();
+        exitsWith(4, "get stubborn -b locks");
+    }
+
+    @Test
+    void aServiceGetsItsSignalsAndKeepsTheLeaseWhileItEnds() throws Exception {
+        Path file = folder.resolve("job");
+        Process lock = lock("service --wait forever --grace 1h", """
+                for name in HUP USR1 USR2 ALRM WINCH TERM; do trap ": >$0.$name" $name; done
+                echo $$ >$0.new; mv $0.new $0
+                while [ -e $0 ]; do sleep 0.05; done
+                exit 3
+                """);
+        processNamedIn(file);
+
+        for (String name : List.of("HUP", "USR1", "USR2", "ALRM", "WINCH", "TERM")) {
+            Signals.send(name, lock.toHandle());
+            await("SIG" + name).atMost(PATIENCE).until(() -> Files.exists(folder.resolve("job." + name)));
+        }
+        assertThat(exitsWith(6, "lock service -b locks -- true")).contains(":" + lock.pid() + "'");
+        Files.delete(file);
+
+        assertThat(lock.waitFor()).isEqualTo(3);
+        exitsWith(4, "get service -b locks");
+    }
+
+    @Test
+    void theCommandOfAKilledKvctlEndsBeforeItsLease() throws Exception {
+        Process lock = lock("killed --ttl 1h --grace 200ms", STUBBORN_JOB);
+        ProcessHandle child = supervisedChildOf(lock);
+
+        lock.destroyForcibly();
+
+        await().atMost(PATIENCE).until(() -> !runs(child));
+        exitsWith(0, "get killed -b locks");
+    }
+
+    @Test
+    void theCommandOfAPausedKvctlEndsWithItsLease() throws Exception {
+        Process lock = lock("paused --ttl 5s --wait 1m", STUBBORN_JOB);
+        ProcessHandle child = supervisedChildOf(lock);
+
+        Signals.send("STOP", lock.toHandle());
+        await().atMost(PATIENCE).until(() -> !runs(child));
+        Signals.send("CONT", lock.toHandle());
+
+        assertThat(lock.waitFor()).isEqualTo(8);
+    }
+
+    @Test
+    void theLeaseOfACommandThatCannotBeSignalledIsKeptUntilItEnds() throws Exception {
+        List<String> withoutTheRightToKill = List.of("setpriv", "--bounding-set", "-kill", "--inh-caps", "-kill");
+        String trial = String.join(" ", withoutTheRightToKill) + " setpriv --reuid 65534 true";
+        assumeTrue(Programs.run(List.of("sh", "-c", trial), Map.of()).exitCode() == 0, "needs root and setpriv");
+        Process lock = lock(
+                withoutTheRightToKill,
+                "sudo --ttl 1h --grace 100ms",
+                "exec setpriv --reuid 65534 sh -c 'echo $$; exec sleep 300' >$0");
+        ProcessHandle command = processNamedIn(folder.resolve("job"));
+
+        lock.destroy();
+
+        await().atMost(PATIENCE)
+                .until(() -> Files.readString(folder.resolve("said")).contains("sudo kill " + command.pid()));
+        exitsWith(6, "lock sudo -b locks -- true");
+        command.destroy();
+        assertThat(lock.waitFor()).isEqualTo(143);
+        exitsWith(4, "get sudo -b locks");
+    }
+
+    /** A signal that has passed through kvctl shows that kvctl has got beyond the start of its command. */
+    private ProcessHandle supervisedChildOf(Process lock) throws Exception {
+        ProcessHandle child = processNamedIn(folder.resolve("job"));
+        Signals.send("USR1", lock.toHandle());
+        await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("job.usr1")));
+        return child;
+    }
+
+    private Process lock(String keyAndOptions, String script) throws IOException {
+        // The build may run under nohup, and kvctl leaves an ignored signal ignored.
+        return lock(List.of("env", "--default-signal"), keyAndOptions, script);
+    }
+
+    /** The script has the file {@code job} as {@code $0}. */
+    private Process lock(List<String> wrapper, String keyAndOptions, String script) throws IOException {
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(Programs.kvctl());
+        command.addAll(List.of(("lock -b locks --timeout 30s " + keyAndOptions).split(" ")));
+        command.addAll(List.of(
+                "-e",
+                cluster.seeds(),
+                "--ca",
+                cluster.operator().publicAuthority().toString()));
+        command.addAll(List.of("--", "sh", "-c", script, folder.resolve("job").toString()));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("said").toFile());
+        builder.environment().keySet().removeIf(Programs::isOfTheShell);
+        builder.environment().put("KVCTL_TOKEN", cluster.operator().token());
+        Process lock = builder.start();
+        Orphans.started(lock);
+        started.add(lock.toHandle());
+        return lock;
+    }
+
+    private ProcessHandle processNamedIn(Path file) throws IOException {
+        await().atMost(PATIENCE).until(() -> Files.exists(file) && Files.size(file) > 0);
+        ProcessHandle process =
+                ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).orElseThrow();
+        started.add(process);
+        return process;
+    }
+
+    /** In a container an orphan may stay a zombie. */
+    private static boolean runs(ProcessHandle process) {
+        return ProcessIdentity.of(process.pid()).isPresent();
+    }
+
+    private static QuorateClient client() {
+        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
+                .requestTimeout(Duration.ofSeconds(30))
+                .build();
+    }
+
+    private static String exitsWith(int exitCode, String command, String... moreWords) {
+        Ended ended = cluster.kvctl(Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(moreWords))
+                .toArray(String[]::new));
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
+        return ended.said();
+    }
+}

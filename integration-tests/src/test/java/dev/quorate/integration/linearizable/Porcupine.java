@@ -1,0 +1,75 @@
+package dev.quorate.integration.linearizable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.sdk.DriverProcess;
+import dev.quorate.integration.sdk.Sdk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The Go program of {@code integration-tests/linearizability}: its clients run from the start, until it is asked for its verdict on their histories. */
+public final class Porcupine implements AutoCloseable {
+    private final DriverProcess clients;
+
+    /** Skips the test without Go. */
+    public static void build(Path folder, String options) throws IOException, InterruptedException {
+        assumeTrue(Programs.run(List.of("sh", "-c", "command -v go"), Map.of()).exitCode() == 0, "go is missing");
+        Sdk.succeed("""
+                cp '%s'/*.exe "$PROTOC"; chmod +x "$PROTOC"
+                cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build %s
+                """.formatted(System.getProperty("protoc"), options), folder, folder);
+    }
+
+    /** @param folder that of {@link #build} */
+    public Porcupine(Path folder, String options) throws IOException {
+        clients = new DriverProcess(
+                "checker/bin/linearizability -seed " + Long.toUnsignedString(Trial.SEED) + " " + options, folder);
+    }
+
+    /** @param unknown writes that may or may not have been applied */
+    public record Progress(long answered, long unknown) {}
+
+    /** Also gives the clients these endpoints. */
+    public Progress progress(List<String> endpoints) throws IOException {
+        JsonArray addresses = new JsonArray();
+        endpoints.forEach(addresses::add);
+        JsonObject step = new JsonObject();
+        step.add("endpoints", addresses);
+        JsonObject answer = clients.perform(step);
+        return new Progress(
+                answer.get("answered").getAsLong(), answer.get("unknown").getAsLong());
+    }
+
+    /** Ends the clients, and prints the counts after this label. */
+    public JsonObject verdict(String label) throws IOException {
+        JsonObject check = new JsonObject();
+        check.addProperty("check", true);
+        JsonObject verdict = clients.perform(check);
+        JsonObject counts = verdict.deepCopy();
+        counts.remove("example");
+        System.out.println(label + ": " + counts);
+        return verdict;
+    }
+
+    public static void assertLinearizable(JsonObject verdict) {
+        assertThat(verdict.get("violated").getAsInt())
+                .as("violated keys, such as%n%s", verdict.get("example").getAsString())
+                .isZero();
+        assertThat(verdict.get("undecided").getAsInt())
+                .as("keys whose check took too long")
+                .isZero();
+        assertThat(verdict.getAsJsonObject("done").keySet()).containsOnly("get", "put", "delete", "increment");
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+}

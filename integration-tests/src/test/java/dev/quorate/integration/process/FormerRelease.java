@@ -1,0 +1,120 @@
+package dev.quorate.integration.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The releases from which clusters are upgraded. The file {@code integration-tests/upgrade-from} has their commits, one a line and in this order. The node of each is
+ * built once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
+ */
+public enum FormerRelease {
+    /** It has no levels, no TLS and one event loop. */
+    OLDEST,
+    /** Version 0.0.2, which has no bucket types and no sorted runs. */
+    WITHOUT_TYPES,
+    /** The release before this one. Its nodes answer no pings and announce no shares. */
+    PREVIOUS;
+
+    private static final Path REPOSITORY =
+            Path.of(System.getProperty("repository", "..")).toAbsolutePath();
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    /** The builds of these commits have no switch for Error Prone, which costs time even without any check. */
+    private static final Pattern STATIC_ANALYSIS = Pattern.compile(
+            "(?s)<arg>-Xplugin:ErrorProne.*?</arg>|<annotationProcessorPaths>.*?</annotationProcessorPaths>");
+
+    /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
+    public synchronized String classPath() throws IOException, InterruptedException {
+        Path folder = REPOSITORY
+                .resolve(System.getProperty("former.cache", "target/former-release"))
+                .resolve(commit());
+        Path built = Files.createDirectories(folder).resolve("built.classpath");
+        try (FileChannel lock =
+                FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            // Several builds may share the cache. Closing the file releases the lock.
+            lock.lock();
+            if (!isComplete(built)) {
+                Files.writeString(built, build(folder));
+            }
+            return Files.readString(built);
+        }
+    }
+
+    private static boolean isComplete(Path built) throws IOException {
+        return Files.exists(built)
+                && Arrays.stream(Files.readString(built).split(File.pathSeparator))
+                        .allMatch(entry -> new File(entry).exists());
+    }
+
+    private String commit() throws IOException {
+        return Files.readAllLines(REPOSITORY.resolve("integration-tests/upgrade-from"))
+                .get(ordinal())
+                .strip();
+    }
+
+    /** Writes the release's files that match these pathspecs of git into the folder. Skips the calling test if the history lacks the commit. */
+    public void unpack(Path folder, String... paths) throws IOException, InterruptedException {
+        String commit = commit();
+        assumeTrue(
+                isInHistory(commit),
+                "commit " + commit + " of the file integration-tests/upgrade-from is not in the history:"
+                        + " this test needs git and a full clone (git fetch --unshallow)");
+        String archive = Files.createDirectories(folder).resolve("sources.tar").toString();
+        Stream<String> command = Stream.of("git", "archive", "--output", archive, commit, "--");
+        run(REPOSITORY, Stream.concat(command, Stream.of(paths)).toArray(String[]::new));
+        run(folder, "tar", "-xf", archive);
+    }
+
+    private String build(Path folder) throws IOException, InterruptedException {
+        unpack(folder, ".", ":!*/src/test/*", ":!*.md");
+        // That commit passed its checks when it was made.
+        Path pom = folder.resolve("pom.xml");
+        Files.writeString(pom, STATIC_ANALYSIS.matcher(Files.readString(pom)).replaceAll(""));
+        run(
+                folder,
+                "./mvnw",
+                "-q",
+                "-B",
+                "-DskipTests",
+                "-Dspotless.check.skip",
+                "-Denforcer.skip",
+                "-Dmaven.source.skip",
+                "-pl",
+                "node/server",
+                "-am",
+                "package");
+        Path server = folder.resolve("node/server/target");
+        return server.resolve("classes")
+                + File.pathSeparator
+                + Files.readString(server.resolve("kvnode.classpath")).strip();
+    }
+
+    private static boolean isInHistory(String commit) throws InterruptedException {
+        try {
+            return Programs.run(List.of("git", "cat-file", "-e", commit), Map.of(), REPOSITORY, PATIENCE)
+                            .exitCode()
+                    == 0;
+        } catch (IOException noGit) {
+            return false;
+        }
+    }
+
+    private static void run(Path directory, String... command) throws IOException, InterruptedException {
+        Programs.Ended ended = Programs.run(
+                List.of(command), Map.of("JAVA_HOME", System.getProperty("java.home")), directory, PATIENCE);
+        assertThat(ended.exitCode()).as("exit code of %s", ended).isZero();
+    }
+}

@@ -1,0 +1,142 @@
+package dev.quorate.integration.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs kvctl and kvnode as users do, but from the class path of this build, with small heaps and the quick compiler, since many of them share two
+ * cores with the tests.
+ */
+public final class Programs {
+    public static final String KVNODE = "dev.quorate.server.app.Kvnode";
+    static final String KVCTL = "dev.quorate.cli.Kvctl";
+
+    /** The class path of the working tree, without the tests. */
+    public static final String THIS_RELEASE = Arrays.stream(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
+            .collect(Collectors.joining(File.pathSeparator));
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private Programs() {}
+
+    /** Exit code and output of a program. */
+    public record Ended(List<String> command, int exitCode, String out, String err) {
+        public String said() {
+            return out + err;
+        }
+
+        @Override
+        public String toString() {
+            return String.join(" ", command) + "\nexit code " + exitCode + "\n" + out + err;
+        }
+    }
+
+    public static List<String> kvnode(String... arguments) {
+        return kvnodeOf(THIS_RELEASE, arguments);
+    }
+
+    public static List<String> kvnodeOf(String classPath, String... arguments) {
+        return server(classPath, KVNODE, classPath.equals(THIS_RELEASE) ? ClassArchive.flags() : List.of(), arguments);
+    }
+
+    public static List<String> server(String classPath, String main, List<String> moreFlags, String... arguments) {
+        List<String> flags = new ArrayList<>(List.of(
+                "-Xmx160m",
+                "-XX:MaxDirectMemorySize=160m",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+        flags.addAll(moreFlags);
+        return java(classPath, main, "ch.qos.logback.classic.spi.LogbackServiceProvider", flags, arguments);
+    }
+
+    public static List<String> kvctl() {
+        return java(
+                THIS_RELEASE,
+                KVCTL,
+                "org.slf4j.nop.NOPServiceProvider",
+                Stream.concat(Stream.of("-Xmx128m"), ClassArchive.flags().stream())
+                        .toList());
+    }
+
+    public static Ended kvctl(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(kvctl());
+        command.addAll(Arrays.asList(arguments));
+        return run(command, Map.of());
+    }
+
+    /** The class path has the logging of both programs, so each gets the name of its own configuration. */
+    private static List<String> java(
+            String classPath, String main, String logging, List<String> flags, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xshare:auto"));
+        command.addAll(flags);
+        command.addAll(List.of("-Dslf4j.provider=" + logging, "-Dslf4j.internal.verbosity=WARN"));
+        command.addAll(List.of("-cp", classPath, main));
+        command.addAll(Arrays.asList(arguments));
+        return command;
+    }
+
+    /** {@code QUORATE_LOOPS=4} runs all tests with so many loops. */
+    public static boolean isOfTheShell(String variable) {
+        return variable.startsWith("KVCTL_") || variable.startsWith("QUORATE_") && !variable.equals("QUORATE_LOOPS");
+    }
+
+    public static Ended run(List<String> command, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        return run(command, environment, Path.of(".").toAbsolutePath(), PATIENCE);
+    }
+
+    public static Ended run(List<String> command, Map<String, String> environment, Path directory, Duration patience)
+            throws IOException, InterruptedException {
+        // Files, not pipes: background processes of the program would keep a pipe open.
+        File out = File.createTempFile("quorate", ".out");
+        File err = File.createTempFile("quorate", ".err");
+        try {
+            ProcessBuilder builder = new ProcessBuilder(command)
+                    .directory(directory.toFile())
+                    .redirectInput(new File("/dev/null"))
+                    .redirectOutput(out)
+                    .redirectError(err);
+            // Variables of the developer's shell must not change the test.
+            builder.environment().keySet().removeIf(Programs::isOfTheShell);
+            // Nor may the developer's kvctl find the clusters of tests.
+            builder.environment()
+                    .put(
+                            "XDG_STATE_HOME",
+                            Path.of("target/state").toAbsolutePath().toString());
+            builder.environment().putAll(environment);
+            Process process = builder.start();
+            Orphans.started(process);
+            boolean inTime = process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+            if (!inTime) {
+                process.destroyForcibly().waitFor();
+            }
+            Ended ended = new Ended(
+                    command,
+                    process.exitValue(),
+                    Files.readString(out.toPath(), StandardCharsets.UTF_8),
+                    Files.readString(err.toPath(), StandardCharsets.UTF_8));
+            if (!inTime) {
+                throw new AssertionError("not over after " + patience + ": " + ended);
+            }
+            return ended;
+        } finally {
+            Files.delete(out.toPath());
+            Files.delete(err.toPath());
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package dev.quorate.integration.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Pauses;
+import dev.quorate.integration.Extended;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.linearizable.Porcupine;
+import dev.quorate.integration.load.Trial;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Real Redis clients use three nodes with TLS through two gateways: outside libraries, the Django example, and Porcupine's clients. The tests share the
+ * cluster, so those with faults come last. {@code -Dredis.full=true} runs all libraries, and causes Porcupine's faults ten times.
+ */
+@ExtendWith(NodeLogs.class)
+@EnabledOnOs(OS.LINUX)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 70, unit = TimeUnit.MINUTES)
+final class RedisClientsIT {
+    private static final boolean FULL = Boolean.getBoolean("redis.full");
+    /** No command may fail because the machine is busy. */
+    private static final Duration LONG_DEADLINE = Duration.ofSeconds(30);
+
+    @TempDir
+    private static Path folder;
+
+    private static final List<ProxiedGateway> GATEWAYS = new ArrayList<>();
+    private static Cluster cluster;
+    private static ProxiedGateway independent;
+    private static ProxiedGateway single;
+    private static boolean checkerIsBuilt;
+
+    @BeforeAll
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    static void start() throws IOException {
+        ClusterPlan plan = ClusterPlan.of(3, 54)
+                .withPeersProxied()
+                .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
+                .withStorage(
+                        Path.of("data"),
+                        "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, logQueue: 4MiB, reserve: 16MiB, reservePercent: 0}");
+        cluster = Cluster.prepare(folder.resolve("cluster"), plan);
+        ProxiedGateway.publishAsLocalhost(cluster);
+        cluster.start();
+        cluster.administer("bucket", "create", "web", "--type", "linearizable");
+        cluster.administer("bucket", "create", "cache", "--type", "linearizable");
+        independent = add("127.0.0.2", "--bucket=web", "--bucket=cache", "--independent-keys");
+        single = add("127.0.0.3", "--bucket=web");
+        restartGateways(LONG_DEADLINE);
+    }
+
+    private static ProxiedGateway add(String host, String... options) throws IOException {
+        ProxiedGateway gateway = new ProxiedGateway(cluster, folder.resolve(host), host, options);
+        GATEWAYS.add(gateway);
+        return gateway;
+    }
+
+    private static void restartGateways(Duration deadline) throws IOException {
+        for (ProxiedGateway gateway : GATEWAYS) {
+            gateway.kill();
+            gateway.start(deadline);
+        }
+        GATEWAYS.forEach(ProxiedGateway::awaitServing);
+    }
+
+    @AfterEach
+    void heal() {
+        cluster.nodes().forEach(ClusterNode::heal);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        for (ProxiedGateway gateway : GATEWAYS) {
+            gateway.close();
+            System.out.println(
+                    "RedisClientsIT: the log of the gateway at " + gateway.address() + ":\n" + gateway.log());
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    static List<RedisLibrary> libraries() {
+        return FULL ? List.of(RedisLibrary.values()) : RedisLibrary.usual();
+    }
+
+    @Order(1)
+    @ParameterizedTest
+    @MethodSource("libraries")
+    void aLibraryWorksWithTheGatewayThatTheManualNames(RedisLibrary library) throws Exception {
+        ProxiedGateway gateway = library.keys == RedisLibrary.Keys.INDEPENDENT ? independent : single;
+        Map<String, Long> before = gateway.metrics().refusals();
+
+        System.out.println(library.passAgainst(gateway.url()));
+
+        assertThat(gateway.metrics().refusals())
+                .as("refusals that the library has swallowed")
+                .isEqualTo(before);
+    }
+
+    @Order(2)
+    @Test
+    void inTheDjangoExampleNoUserIsLoggedOutAndNoLogoutIsUndone() throws Exception {
+        try (WaitingRoom room =
+                        new WaitingRoom(RedisLibrary.DJANGO.installed(), single.url(), folder.resolve("gunicorn.log"));
+                Visitors visitors = new Visitors(room.awaitAddress())) {
+            try {
+                visitThroughFaults(visitors);
+                System.out.println("RedisClientsIT: " + visitors.summary());
+            } catch (Exception | AssertionError failure) {
+                throw new AssertionError(failure + "\nThe log of the application:\n" + room.log(), failure);
+            }
+        }
+    }
+
+    private static void visitThroughFaults(Visitors visitors) throws Exception {
+        visitors.visitWhile("all nodes run", () -> {});
+        visitors.visitWhile("a node is killed", cluster.node(2)::kill);
+        visitors.visitWhile("it starts again", () -> {
+            cluster.node(2).start();
+            cluster.awaitReady();
+        });
+
+        ClusterNode limping = cluster.node(3);
+        visitors.visitWhile("another has a stalled disk", () -> limping.disturb(DiskFault.STALLED));
+        visitors.visitWhile("it pauses again and again", () -> {
+            limping.heal();
+            limping.pause(new Pauses(Duration.ofMillis(200), Duration.ofMillis(500)));
+        });
+    }
+
+    /** The control for the next test: a key has two values if the gateways give it different buckets. */
+    @Order(3)
+    @Test
+    @Extended
+    void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
+        buildChecker();
+        List<String> urls = List.of(independent.url(1), single.url(0));
+        try (Porcupine clients = new Porcupine(folder, "-redis -rate 600 -prefix apart-")) {
+            for (ProxiedGateway gateway : GATEWAYS) {
+                long steps = gateway.metrics().value("steps_total") + 100;
+                long answered = clients.progress(urls).answered() + 200;
+                await("answers of each gateway")
+                        .atMost(Duration.ofMinutes(5))
+                        .until(() -> gateway.metrics().value("steps_total") >= steps
+                                && clients.progress(urls).answered() >= answered);
+            }
+            assertThat(clients.verdict("RedisClientsIT, with two buckets")
+                            .get("violated")
+                            .getAsInt())
+                    .as("violated keys")
+                    .isPositive();
+        }
+    }
+
+    private static void buildChecker() throws IOException, InterruptedException {
+        if (!checkerIsBuilt) {
+            Porcupine.build(folder, "--unchecked");
+            checkerIsBuilt = true;
+        }
+    }
+
+    @Order(4)
+    @Test
+    @Extended
+    void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
+        buildChecker();
+        System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);
+        restartGateways(GatewayFaults.DEADLINE);
+        try (Porcupine clients = new Porcupine(folder, "-redis -rate 600")) {
+            GatewayFaults faults = new GatewayFaults(cluster, GATEWAYS, clients);
+            for (int round = 0; round < (FULL ? 10 : 1); round++) {
+                faults.causeEach();
+            }
+            Porcupine.assertLinearizable(clients.verdict("RedisClientsIT"));
+        }
+    }
+}

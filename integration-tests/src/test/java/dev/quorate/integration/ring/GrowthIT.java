@@ -1,0 +1,133 @@
+package dev.quorate.integration.ring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.Filling;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.integration.load.Load;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.simulation.check.HistoryChecker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes raise their replicas through kvctl. {@code -Dgrowth.full=true} gives the first node 100,000 keys in 1024 slots. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+final class GrowthIT {
+    private static final boolean FULL = Boolean.getBoolean("growth.full");
+    private static final int KEYS = Integer.getInteger("keys", FULL ? 100_000 : 1_000);
+    private static final int SLOTS = Integer.getInteger("slots", FULL ? 1024 : 64);
+    private static final int CLIENTS = 4;
+    private static final int READS_AT_ONCE = 128;
+    private static final String VALUE = "v".repeat(100);
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void oneNodeGrowsToThreeUnderLoadAndIsThenDestroyed() throws Exception {
+        System.out.println("GrowthIT: seed " + Trial.SEED);
+        try (Cluster cluster =
+                Cluster.start(folder, ClusterPlan.of(1, Trial.SEED).withSlots(SLOTS))) {
+            List<String> filled = Filling.write("GrowthIT", cluster, KEYS, VALUE);
+            cluster.join(1);
+            cluster.join(1);
+            try (Load load = Load.startWithDefaults(cluster, CLIENTS, Duration.ofSeconds(20), Trial.SEED)) {
+                cluster.administer("cluster", "replicas", "3");
+                Ended plan = cluster.kvctl("cluster", "plan");
+                assertThat(plan.out()).contains("n3 joins", "bucket default goes from N=1 R=1 W=1 to N=3 R=2 W=2");
+                Ended commit = cluster.operator().succeeds(cluster.seeds(), "cluster", "commit", "--wait");
+                System.out.println(plan.out() + plan.err() + commit.err());
+                goOn(load);
+                assertThat(load.failures())
+                        .as("failures while the replicas were raised")
+                        .isEmpty();
+
+                cluster.node(1).kill();
+                cluster.node(1).wipe();
+                goOn(load);
+                load.stop();
+
+                assertThat(load.readEverything(cluster.seeds(), Load.QUORUM, true))
+                        .isEmpty();
+                assertThat(HistoryChecker.check(load.history())).isEmpty();
+            }
+            assertAllAreThere(cluster, filled);
+        }
+    }
+
+    @Test
+    void aFoundingFileKeepsItsFormerNumberAndABucketFollowsAlone() throws Exception {
+        ClusterPlan byFiles = ClusterPlan.of(2, Trial.SEED).withReplicas(1).withPeersProxied();
+        try (Cluster cluster = Cluster.start(folder, byFiles)) {
+            List<String> filled = Filling.write("GrowthIT", cluster, 100, VALUE);
+            cluster.administer("cluster", "pause");
+            cluster.administer("cluster", "replicas", "2");
+            cluster.administer("cluster", "commit");
+            assertThat(cluster.kvctl("cluster", "status").err()).contains("N=1,", "0 of 64 copies are complete");
+            String backup = folder.resolve("while-copying").toString();
+            cluster.administer("backup", "create", backup);
+            cluster.administer("cluster", "cancel", "--all");
+            cluster.administer("cluster", "resume");
+            cluster.administer("cluster", "replicas", "2");
+            cluster.administer("cluster", "commit", "--wait");
+
+            cluster.restartWith(cluster.node(1), Programs.THIS_RELEASE);
+            assertThat(cluster.node(1).cluster().getReplicas()).isEqualTo(2);
+            assertThat(cluster.kvctl("cluster", "replicas", "1").err()).contains("cannot be lowered");
+            assertThat(Replicas.differing(cluster.node(1), filled)).isEmpty();
+            cluster.administer("backup", "restore", backup, "--bucket", "default", "--as", "restored");
+            cluster.administer("get", filled.get(0), "--bucket", "restored", "--r", "2");
+            assertThat(cluster.nodes())
+                    .allSatisfy(
+                            node -> assertThat(node.logText()).contains("never start it from this file with an empty"));
+
+            cluster.administer("bucket", "create", "carts", "--n", "1");
+            cluster.administer("put", "cart", "book", "--bucket", "carts");
+            cluster.administer("bucket", "set", "carts", "--n", "2");
+            cluster.administer("cluster", "commit", "--wait");
+            for (ClusterNode node : cluster.nodes()) {
+                assertThat(cluster.operator()
+                                .succeeds(node.clientAddress(), "get", "cart", "--bucket", "carts", "-c", "one")
+                                .out())
+                        .isEqualTo("book\n");
+            }
+            cluster.administer("get", "cart", "--bucket", "carts", "--r", "2");
+        }
+    }
+
+    private static void goOn(Load load) {
+        long enough = load.operations() + 200;
+        await("the clients go on").atMost(SOON).until(() -> load.operations() >= enough);
+    }
+
+    private static void assertAllAreThere(Cluster cluster, List<String> keys) {
+        try (QuorateClient client = cluster.client()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            for (int from = 0; from < keys.size(); from += READS_AT_ONCE) {
+                var reads = keys.subList(from, Math.min(keys.size(), from + READS_AT_ONCE)).stream()
+                        .collect(Collectors.toMap(key -> key, key -> bucket.getAsync(key)));
+                reads.forEach((key, read) ->
+                        assertThat(read.join().orElse("absent")).as(key).isEqualTo(VALUE));
+            }
+        }
+    }
+}

@@ -1,0 +1,323 @@
+package dev.quorate.integration.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import dev.quorate.certificates.Authority;
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Disturbance;
+import dev.quorate.cli.faults.Pauses;
+import dev.quorate.cli.local.SecretFile;
+import dev.quorate.integration.cluster.Changes;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.SecureNode;
+import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.sdk.Situation.Line;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.Outcome;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.WatchOptions;
+import dev.quorate.testing.FreePorts;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The nodes against which the conformance suite runs. All drivers take each step at the same time, so that a node is killed once for all. */
+final class ConformanceCluster implements AutoCloseable {
+    private static final String JOIN_TOKEN = "a-token-of-this-test";
+    private static final int TRIES = 3;
+    private static final Duration SHARE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private Cluster cluster;
+    private SecureNode secure;
+    private Map<String, String> placeholders = Map.of("%BUCKETS", "carts,default,merged,names,profiles,views");
+
+    /** Also if this fails, {@link #close} ends the nodes that have started. */
+    void start(Path folder) throws IOException {
+        startPlain(folder, Programs.THIS_RELEASE);
+        for (String bucket : List.of(
+                "messages --write-mode strict --changes 1h",
+                "drafts --write-mode strict --blind-writes sibling",
+                "events --type latest",
+                "ledger --type linearizable",
+                "scores --type counter --write-mode strict",
+                "tags --type set --write-mode strict")) {
+            administer(folder, "bucket create " + bucket + " --separator /");
+        }
+        startSecure(folder);
+        placeholders.put(
+                "%BUCKETS", "carts,default,drafts,events,ledger,merged,messages,names,profiles,scores,tags,views");
+    }
+
+    /** Starts nodes of that release, without buckets that have a separator, and no cluster with TLS. */
+    void startPlain(Path folder, String release) throws IOException {
+        // With labels, the nodes keep to their proxies after the ring has changed.
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(4, 73)
+                .inDatacenters(4, "dc1")
+                .withPeersProxied()
+                .withSettings("joinToken: " + JOIN_TOKEN + "\n");
+        cluster = Cluster.prepare(folder, plan);
+        cluster.nodes().forEach(node -> node.install(release));
+        cluster.start();
+        cluster.upgrade();
+        // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
+        // the default.
+        for (String command : List.of(
+                "bucket set default --write-mode strict --changes 1h",
+                "bucket create merged",
+                "bucket create carts --type set --changes 1h",
+                "bucket create views --type counter --changes 1h",
+                "bucket create names --type linearizable --changes 1h",
+                "bucket create profiles --type latest --changes 1h")) {
+            administer(folder, command);
+        }
+        warmUp();
+    }
+
+    private void startSecure(Path folder) throws IOException {
+        secure = SecureNode.start(folder.resolve("secure"));
+        Path otherCa = Files.writeString(
+                folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
+        Path certificate = folder.resolve("shop.pem");
+        SecretFile.write(certificate, secure.administer("cert client shop") + "\n");
+        placeholders = new TreeMap<>(Map.of(
+                "%NODE",
+                cluster.node(1).clientAddress(),
+                "%NOBODY",
+                "127.0.0.1:" + FreePorts.next(),
+                "%SECURE",
+                secure.cluster().seeds(),
+                "%ANY_ADDRESS",
+                "0.0.0.0:" + secure.cluster().node(1).clientPort(),
+                "%CA",
+                secure.ca().toString(),
+                "%OTHER_CA",
+                otherCa.toString(),
+                "%TOKEN",
+                secure.token(),
+                "%SECOND_TOKEN",
+                secure.administer("user token shop"),
+                "%READER_TOKEN",
+                secure.administer("user add reader --read default"),
+                "%CERTIFICATE",
+                certificate.toString()));
+        placeholders.put("%EXPIRED", expiredCursor(folder));
+    }
+
+    private void administer(Path folder, String command) {
+        String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
+        Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+    }
+
+    /** Of the bucket {@code profiles}, whose feed is then turned off and on. */
+    private String expiredCursor(Path folder) {
+        try (QuorateClient client = cluster.client()) {
+            String cursor = client.bucket("profiles")
+                    .watch(WatchOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)))
+                    .next()
+                    .cursor();
+            administer(folder, "bucket set profiles --changes 0");
+            administer(folder, "bucket set profiles --changes 1h");
+            return cursor;
+        }
+    }
+
+    /** On a busy machine, a node's first burst of writes can take so long that its peers avoid it, and refuse strict writes. */
+    private void warmUp() {
+        Map<String, String> values =
+                IntStream.range(0, 500).boxed().collect(Collectors.toMap(key -> "warm-up/" + key, key -> "v"));
+        try (QuorateClient client = cluster.client()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            for (int round = 0; round < 4; round++) {
+                await().atMost(PATIENCE).ignoreException(QuorateException.class).untilAsserted(() -> {
+                    bucket.multiPut(values).values().forEach(Outcome::orElseThrow);
+                    bucket.multiGet(values.keySet()).values().forEach(Outcome::orElseThrow);
+                });
+            }
+        }
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    /** The first wrong step of each driver that has one, by the driver's name. */
+    Map<String, String> run(Situation situation, Map<String, SdkDriver> drivers) throws Exception {
+        return lastingFailures(situation, drivers, TRIES);
+    }
+
+    /** For drivers that are expected to fail, whose further tries would take as long as the first. */
+    Map<String, String> runOnce(Situation situation, Map<String, SdkDriver> drivers) throws Exception {
+        return lastingFailures(situation, drivers, 1);
+    }
+
+    /**
+     * Counts at the relay also change if the machine stalls, since clients then leave nodes, and a short lease can expire then. Any other wrong value or
+     * error is never tried again.
+     */
+    private Map<String, String> lastingFailures(Situation situation, Map<String, SdkDriver> of, int tries)
+            throws Exception {
+        Map<String, SituationRun> failed = failedRuns(situation, of);
+        Map<String, String> failures = new TreeMap<>();
+        failed.forEach((name, run) -> failures.put(name, run.failure()));
+        boolean mayBeAStall = failed.values().stream()
+                .allMatch(run -> run.failedByTime() || run.failedByCount() && !situation.disturbsNodes());
+        if (failures.isEmpty() || !mayBeAStall || tries == 1) {
+            return failures;
+        }
+        System.out.println("SdkIT: once more, " + situation.name() + ": " + failures);
+        Map<String, SdkDriver> again = new TreeMap<>(of);
+        again.keySet().retainAll(failures.keySet());
+        return lastingFailures(situation, again, tries - 1);
+    }
+
+    private Map<String, SituationRun> failedRuns(Situation situation, Map<String, SdkDriver> of) throws Exception {
+        assertThat(situation.lines()).isNotEmpty();
+        Map<String, SituationRun> runs = new TreeMap<>();
+        of.forEach((name, driver) -> runs.put(name, new SituationRun(driver, cluster, placeholders)));
+        try {
+            for (Line line : situation.lines()) {
+                if (line.disturbsANode()) {
+                    disturb(line.op(), line.fields());
+                } else {
+                    atOnce(runs.values(), run -> run.perform(line));
+                }
+            }
+        } finally {
+            runs.values().forEach(SituationRun::close);
+        }
+        runs.values().removeIf(run -> run.failure() == null);
+        return runs;
+    }
+
+    private void disturb(String fault, JsonObject fields) throws Exception {
+        ClusterNode node = cluster.node(fields.get("node").getAsInt());
+        if (fields.has("inUse")) {
+            awaitShare(node);
+        }
+        List<Integer> itself = List.of(node.number());
+        List<Integer> peers = cluster.nodes().stream()
+                .map(ClusterNode::number)
+                .filter(number -> number != node.number())
+                .toList();
+        if (fields.has("every")) {
+            node.pause(new Pauses(millis(fields, "for"), millis(fields, "every")));
+            return;
+        }
+        switch (fault) {
+            case "disk" ->
+                node.disturb(fields.has("delay") ? DiskFault.delayedBy(millis(fields, "delay")) : DiskFault.STALLED);
+            case "delay" -> cluster.links().disturb(Disturbance.delayedBy(millis(fields, "by")), itself, peers);
+            case "cut" -> cluster.links().cut(itself, peers);
+            case "heal" -> {
+                node.heal();
+                cluster.links().heal();
+                cluster.awaitReady();
+            }
+            default -> disturb(fault, node);
+        }
+    }
+
+    private static Duration millis(JsonObject fields, String name) {
+        return Duration.ofMillis(fields.get(name).getAsLong());
+    }
+
+    /** Clients avoid a node that still has the share 0 from an earlier fault, so they would not feel the next one. */
+    private static void awaitShare(ClusterNode node) {
+        node.askClientPort(channel -> {
+            CompletableFuture<Boolean> hasShare = new CompletableFuture<>();
+            KvServiceGrpc.newStub(channel).pipeline(new StreamObserver<>() {
+                @Override
+                public void onNext(PipelineResponse message) {
+                    if (!message.hasShare() || message.getShare() > 0) {
+                        hasShare.complete(true);
+                    }
+                }
+
+                @Override
+                public void onError(Throwable thrown) {
+                    hasShare.completeExceptionally(thrown);
+                }
+
+                @Override
+                public void onCompleted() {}
+            });
+            // On a busy machine a node may limp for long. The situation must hold then too.
+            return hasShare.completeOnTimeout(false, SHARE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        });
+    }
+
+    void disturb(String fault, ClusterNode node) throws Exception {
+        switch (fault) {
+            case "kill" -> node.kill();
+            case "pause" -> node.pause();
+            case "resume" -> node.resume();
+            case "start" -> node.start();
+            default -> {
+                ClusterNode fresh = cluster.join(1, JOIN_TOKEN);
+                await().atMost(PATIENCE)
+                        .until(() ->
+                                cluster.node(1).unreachableBecause(node.id()).isPresent());
+                new Changes("SdkIT", cluster).make("replaced", PATIENCE, List.of(Changes.replace(node, fresh)));
+                cluster.forget(node);
+            }
+        }
+        if (!fault.equals("kill") && !fault.equals("pause")) {
+            cluster.awaitReady();
+        }
+    }
+
+    interface Work<T> {
+        void on(T each) throws Exception;
+    }
+
+    <T> void atOnce(Collection<T> all, Work<T> work) throws Exception {
+        List<Callable<Boolean>> tasks = all.stream()
+                .<Callable<Boolean>>map(each -> () -> {
+                    work.on(each);
+                    return true;
+                })
+                .toList();
+        for (Future<Boolean> done : threads.invokeAll(tasks)) {
+            done.get();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        if (cluster != null) {
+            cluster.close();
+        }
+        if (secure != null) {
+            secure.close();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quorate.integration.sdk;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.quorate.integration.sdk.Situation.Line;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** The step {@code calls}: it writes a new key in each type of bucket, and reads it back. */
+final class EveryKindOfCall {
+    /** Performs a step. */
+    interface Steps {
+        JsonObject ask(String op, JsonObject fields) throws IOException;
+    }
+
+    /** Each step relies on those before it. */
+    private record Kind(String bucket, String steps) {}
+
+    /** The linearizable calls are first: they suffer most from a node that has not noticed its fault yet. */
+    private static final List<Kind> KINDS = List.of(
+            new Kind("names", """
+                    put {value: a, ifAbsent: true}
+                    update {append: b} -> {value: ab}
+                    put {value: "1"}
+                    increment -> {value: "2"}
+                    delete
+                    get -> {value: null}"""),
+            new Kind("default", """
+                    put {value: a}
+                    update {append: b} -> {value: ab}
+                    get -> {value: ab}
+                    delete"""),
+            new Kind("profiles", """
+                    put {value: a, mode: strict}
+                    get {mode: strict} -> {value: a}"""),
+            new Kind("views", """
+                    increment {mode: strict} -> {value: "1"}
+                    get {mode: strict} -> {value: "1"}"""),
+            new Kind("carts", """
+                    add {items: [book], mode: strict}
+                    members {mode: strict} -> {members: [book]}"""));
+
+    private final Steps steps;
+    private final JsonArray wrong = new JsonArray();
+    private int unknown;
+
+    EveryKindOfCall(Steps steps) {
+        this.steps = steps;
+    }
+
+    /** @param keys gives the key for a bucket */
+    void make(UnaryOperator<String> keys) throws IOException {
+        for (Kind kind : KINDS) {
+            make(kind, keys.apply(kind.bucket));
+        }
+    }
+
+    private void make(Kind kind, String key) throws IOException {
+        for (Line line : kind.steps.lines().map(Line::new).toList()) {
+            JsonObject fields = line.fields();
+            fields.addProperty("bucket", kind.bucket);
+            fields.addProperty("key", key);
+            fields.addProperty("codec", "text");
+            JsonObject result = steps.ask(line.op(), fields);
+            if (Line.hasUnknownOutcome(result)) {
+                unknown++;
+                return;
+            }
+            if (!line.accepts(result)) {
+                wrong.add(kind.bucket + " " + key + ": " + line.text() + " gave " + result);
+                return;
+            }
+        }
+    }
+
+    JsonObject result() {
+        JsonObject result = new JsonObject();
+        result.addProperty("unknown", unknown);
+        result.add("wrong", wrong);
+        return result;
+    }
+}

@@ -1,0 +1,247 @@
+package dev.quorate.integration.sdk;
+
+import dev.quorate.integration.sdk.Relay.Fault;
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetTopologyRequest;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.PipelineRequest;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
+import dev.quorate.proto.kv.v1.QueryResponse;
+import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The port of a {@link Relay} for one node. */
+final class RelayPort implements AutoCloseable {
+    static final int FULL_SHARE = 100;
+
+    private static final Metadata.Key<String> ROUTING =
+            Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Context.Key<String> ROUTING_OF_CALL = Context.key("routing");
+    private static final String FOLLOWS_SHARES = "share";
+
+    private final Relay relay;
+    private final ManagedChannel node;
+    private final Server server;
+
+    private final List<RelayStream> streams = new CopyOnWriteArrayList<>();
+
+    /** Completed when answers that are held may go on. */
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+    private volatile String nodeId = "";
+    private volatile int share = FULL_SHARE;
+
+    /** The last fault that outlasts its stream. */
+    private volatile Fault lasting = Fault.NONE;
+
+    RelayPort(String nodeAddress, Relay relay) {
+        this.relay = relay;
+        this.node = Grpc.newChannelBuilder(nodeAddress, InsecureChannelCredentials.create())
+                .proxyDetector(target -> null)
+                .build();
+        try {
+            this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .addService(new Topologies())
+                    .addService(new Pipelines())
+                    .intercept(new Routing())
+                    .build()
+                    .start();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    String address() {
+        return "127.0.0.1:" + number();
+    }
+
+    int number() {
+        return server.getPort();
+    }
+
+    /** Empty until the node has greeted. */
+    String nodeId() {
+        return nodeId;
+    }
+
+    void greetedBy(String id) {
+        nodeId = id;
+    }
+
+    int share() {
+        return share;
+    }
+
+    /** Pushes the share to all streams, as a node does. */
+    void announce(int changed) {
+        share = changed;
+        streams.forEach(RelayStream::pushShare);
+    }
+
+    Fault lasting() {
+        return lasting;
+    }
+
+    void suffer(Fault fault) {
+        lasting = fault;
+    }
+
+    void mend() {
+        if (lasting == Fault.SLOW) {
+            lasting = Fault.NONE;
+        }
+    }
+
+    CompletableFuture<Boolean> released() {
+        return released;
+    }
+
+    void release() {
+        if (lasting == Fault.HOLD) {
+            released.complete(true);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+        node.shutdownNow();
+    }
+
+    private final class Topologies extends TopologyServiceGrpc.TopologyServiceImplBase {
+        @Override
+        public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> client) {
+            try {
+                client.onNext(relay.rewritten(
+                        TopologyServiceGrpc.newBlockingStub(node).getTopology(request)));
+                client.onCompleted();
+            } catch (StatusRuntimeException failed) {
+                client.onError(failed);
+            }
+        }
+    }
+
+    private final class Pipelines extends KvServiceGrpc.KvServiceImplBase {
+        @Override
+        public void changes(ChangesRequest request, StreamObserver<ChangesResponse> client) {
+            if (passes(faultOfPage(GetRequest.getDefaultInstance()), client)) {
+                KvServiceGrpc.newStub(node).changes(request, client);
+            }
+        }
+
+        @Override
+        public void query(QueryRequest request, StreamObserver<QueryResponse> client) {
+            Fault fault = faultOfPage(GetRequest.newBuilder()
+                    .setBucket(request.getBucket())
+                    .setKey(request.getPrefix())
+                    .setOptions(request.getOptions())
+                    .build());
+            if (!passes(fault, client)) {
+                return;
+            }
+            try {
+                QueryResponse page = KvServiceGrpc.newBlockingStub(node).query(request);
+                client.onNext(fault == Fault.EMPTY ? relay.emptied(page) : page);
+                client.onCompleted();
+            } catch (StatusRuntimeException failed) {
+                client.onError(failed);
+            }
+        }
+
+        /** A page counts as this read. */
+        private Fault faultOfPage(GetRequest read) {
+            return relay.faultOf(
+                    RelayPort.this,
+                    PipelineRequest.Operation.newBuilder().setGet(read).build());
+        }
+
+        /** Whether the request for a page reaches the node. The faults REFUSE, DIE and FREEZE keep it away. */
+        private boolean passes(Fault fault, StreamObserver<?> client) {
+            ((ServerCallStreamObserver<?>) client).setOnCancelHandler(() -> {});
+            if (fault == Fault.DIE || fault == Fault.FREEZE) {
+                lasting = fault;
+            }
+            if (fault == Fault.REFUSE) {
+                client.onError(StatusProto.toStatusException(relay.refusal()));
+                return false;
+            }
+            if (lasting == Fault.DIE) {
+                client.onError(Status.UNAVAILABLE.asException());
+                return false;
+            }
+            return lasting != Fault.FREEZE;
+        }
+
+        @Override
+        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> client) {
+            String routing = ROUTING_OF_CALL.get();
+            relay.opened(FOLLOWS_SHARES.equals(routing));
+            // Without a handler, an answer to a client that has gone would throw.
+            ((ServerCallStreamObserver<PipelineResponse>) client).setOnCancelHandler(() -> {});
+            // While the relay hides the node's share, the node must not send an earlier SDK away because of it.
+            String onwardRouting = relay.passesShares() ? routing : FOLLOWS_SHARES;
+            Metadata headers = new Metadata();
+            if (onwardRouting != null) {
+                headers.put(ROUTING, onwardRouting);
+            }
+            RelayStream stream = new RelayStream(relay, RelayPort.this, client);
+            streams.add(stream);
+            StreamObserver<PipelineRequest> onward = KvServiceGrpc.newStub(node)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .pipeline(stream);
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(PipelineRequest request) {
+                    stream.passed(request).ifPresent(onward::onNext);
+                }
+
+                @Override
+                public void onError(Throwable thrown) {
+                    onward.onError(thrown);
+                }
+
+                @Override
+                public void onCompleted() {
+                    onward.onCompleted();
+                }
+            };
+        }
+    }
+
+    /** Shows a call's metadata to the service. */
+    private static final class Routing implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            return Contexts.interceptCall(
+                    Context.current().withValue(ROUTING_OF_CALL, headers.get(ROUTING)), call, headers, next);
+        }
+    }
+}

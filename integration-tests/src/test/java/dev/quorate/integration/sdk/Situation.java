@@ -1,0 +1,148 @@
+package dev.quorate.integration.sdk;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorate.sdk.QuorateException.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** One entry of the conformance suite. */
+record Situation(String name, List<Line> lines) {
+    private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
+    private static final Pattern STEP = Pattern.compile("(\\w+)(?: (\\{.*?}))?(?: -> (\\{.*}))?");
+    private static final Pattern REASON =
+            Pattern.compile("(?m)^\\|`([A-Z_]+)`\\|`[A-Z_]+`\\|[^|]*\\|\\**(No|Maybe)\\**\\|(Yes|No)\\|");
+
+    /** @param text as in the file, with its placeholders */
+    record Line(String text) {
+        String op() {
+            return part(1, "");
+        }
+
+        boolean disturbsANode() {
+            return List.of("kill", "start", "pause", "resume", "replace", "disk", "delay", "cut", "heal")
+                    .contains(op());
+        }
+
+        static boolean hasUnknownOutcome(JsonObject result) {
+            return result.has("error")
+                    && result.has("unknown")
+                    && result.get("unknown").getAsBoolean();
+        }
+
+        JsonObject fields() {
+            return JsonParser.parseString(part(2, "{}")).getAsJsonObject();
+        }
+
+        /** Null fields must be null; missing ones may be anything, except errors. */
+        boolean accepts(JsonObject result) {
+            if (fields().has("orUnknown") && hasUnknownOutcome(result)) {
+                return true;
+            }
+            JsonObject expected = JsonParser.parseString(part(3, "{}")).getAsJsonObject();
+            return Stream.of("error", "errors").noneMatch(name -> result.has(name) && !expected.has(name))
+                    && expected.keySet().stream().allMatch(name -> matches(expected.get(name), result.get(name)));
+        }
+
+        private static boolean matches(JsonElement expected, JsonElement actual) {
+            if (actual != null
+                    && actual.isJsonPrimitive()
+                    && expected.isJsonObject()
+                    && expected.getAsJsonObject().has("from")) {
+                JsonObject range = expected.getAsJsonObject();
+                return range.get("from").getAsLong() <= actual.getAsLong()
+                        && actual.getAsLong() <= range.get("to").getAsLong();
+            }
+            if (actual != null
+                    && actual.isJsonPrimitive()
+                    && expected.isJsonObject()
+                    && expected.getAsJsonObject().has("with")) {
+                JsonObject parts = expected.getAsJsonObject();
+                String text = actual.getAsString().toLowerCase(Locale.ROOT);
+                return text.contains(parts.get("with").getAsString())
+                        && !(parts.has("without")
+                                && text.contains(parts.get("without").getAsString()));
+            }
+            return expected.equals(actual)
+                    || actual != null && expected.toString().equals("\"*\"");
+        }
+
+        private String part(int group, String ifAbsent) {
+            Matcher parts = STEP.matcher(text);
+            if (!parts.matches()) {
+                throw new IllegalArgumentException("not a step: " + text);
+            }
+            return parts.group(group) == null ? ifAbsent : parts.group(group);
+        }
+    }
+
+    boolean disturbsNodes() {
+        return lines.stream().anyMatch(Line::disturbsANode);
+    }
+
+    boolean has(String op) {
+        return lines.stream().anyMatch(line -> line.op().equals(op));
+    }
+
+    boolean usesTheRelay() {
+        return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
+    }
+
+    /** Whether it needs buckets with a separator, which nodes of earlier releases cannot have. */
+    boolean usesGroups() {
+        return name.startsWith("Groups:");
+    }
+
+    static Situation of(String name, String... steps) {
+        return new Situation(name, Stream.of(steps).map(Line::new).toList());
+    }
+
+    Situation with(UnaryOperator<Stream<Line>> change) {
+        return new Situation(name, change.apply(lines.stream()).toList());
+    }
+
+    static List<Situation> all() throws IOException {
+        return in(
+                REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"),
+                REPOSITORY.resolve("docs/errors.md"));
+    }
+
+    /** A situation with {@code %REASON} is repeated for each reason in the table of errors that has the columns in its name. */
+    static List<Situation> in(Path file, Path errors) throws IOException {
+        String table = Files.readString(errors);
+        String suite = Files.readString(file);
+        List<Situation> all = new ArrayList<>();
+        for (String text : suite.substring(suite.indexOf("\n= ") + 3).split("\n= ", -1)) {
+            String name = text.substring(0, text.indexOf('\n'));
+            List<String> lines = text.lines()
+                    .skip(1)
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList();
+            Stream<String> steps = !text.contains("%REASON")
+                    ? lines.stream()
+                    : REASON.matcher(table)
+                            .results()
+                            .filter(row ->
+                                    name.endsWith("(written: " + row.group(2) + ", retry: " + row.group(3) + ")"))
+                            .map(row -> row.group(1))
+                            .filter(Situation::reachesClients)
+                            .flatMap(reason -> lines.stream().map(line -> line.replace("%REASON", reason)));
+            all.add(new Situation(name, steps.map(Line::new).toList()));
+        }
+        return all;
+    }
+
+    private static boolean reachesClients(String reason) {
+        return Arrays.stream(Reason.values()).anyMatch(known -> known.name().equals(reason));
+    }
+}

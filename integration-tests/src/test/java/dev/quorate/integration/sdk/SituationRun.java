@@ -1,0 +1,345 @@
+package dev.quorate.integration.sdk;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.sdk.Situation.Line;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One SDK in one situation, with keys, clients and a relay of its own. */
+final class SituationRun implements AutoCloseable {
+    private static final AtomicInteger RUNS = new AtomicInteger();
+    private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
+    private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
+    private static final Pattern KEY_AT = Pattern.compile("%KEY\\((\\w+),(\\d+)\\)");
+    private static final Duration EVENTUALLY = Duration.ofSeconds(30);
+
+    /** A busy machine must not look like a fault; steps about time name their own. */
+    private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 20000}";
+
+    private final SdkDriver driver;
+    private final SdkDriver java = new JavaDriver();
+    private final Cluster cluster;
+    private final Relay relay = new Relay();
+    private final Map<String, String> placeholders;
+    private final Set<String> clients = new HashSet<>();
+    private final Set<String> scanned = new HashSet<>();
+    private final JsonObject copy = new JsonObject();
+    private JsonObject used = new JsonObject();
+    private long lastVersion;
+    private int calledKeys;
+    private @Nullable Owners owners;
+    private @Nullable Balancer balancer;
+    private @Nullable String failure;
+    private boolean failedByTime;
+    private boolean failedByCount;
+
+    /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
+    SituationRun(SdkDriver driver, Cluster cluster, Map<String, String> placeholders) {
+        this.driver = driver;
+        this.cluster = cluster;
+        this.placeholders = new TreeMap<>(placeholders);
+        String run = "run" + RUNS.incrementAndGet();
+        this.placeholders.put("$", run + "/");
+        this.placeholders.put("%RUN", run);
+    }
+
+    /** The first step with a wrong result; later ones were left out. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    /** Whether the wrong step has the field {@code timed}. */
+    boolean failedByTime() {
+        return failedByTime;
+    }
+
+    /** Whether the wrong step gave counts of the relay, and no error. */
+    boolean failedByCount() {
+        return failedByCount;
+    }
+
+    void perform(Line written) {
+        if (failure != null) {
+            return;
+        }
+        Line line = new Line(filledIn(written.text()));
+        try {
+            JsonObject result = lastResultOf(line);
+            if (!line.accepts(result)) {
+                failedByTime = line.fields().has("timed");
+                failedByCount = result.has("writtenAt") && !result.has("error") && !result.has("errors");
+                // The large fields last, where they are cut off.
+                for (String large : List.of("attempts", "values")) {
+                    Optional.ofNullable(result.remove(large)).ifPresent(field -> result.add(large, field));
+                }
+                failure = String.format("%s%n    gave %.1000s", written.text(), result);
+            }
+        } catch (IOException | UncheckedIOException ended) {
+            failure = written.text() + "\n    " + ended.getMessage();
+        }
+    }
+
+    private JsonObject lastResultOf(Line line) throws IOException {
+        long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
+        JsonObject result = resultOf(line);
+        while (!line.accepts(result) && line.fields().has("eventually") && System.nanoTime() - endNanos < 0) {
+            result = resultOf(line);
+        }
+        return result;
+    }
+
+    private String filledIn(String text) {
+        for (Map.Entry<String, String> each : placeholders.entrySet()) {
+            text = text.replace(each.getKey(), each.getValue());
+        }
+        text = KEY_AT.matcher(text).replaceAll(each -> keyAt(each.group(2), each.group(1), "at"));
+        text = HEX.matcher(text)
+                .replaceAll(each -> HexFormat.of().formatHex(each.group(1).getBytes(StandardCharsets.UTF_8)));
+        return REPEAT.matcher(text).replaceAll(each -> each.group(1).repeat(Integer.parseInt(each.group(2))));
+    }
+
+    private String keyAt(String node, String bucket, String name) {
+        if (owners == null) {
+            owners = Owners.askedOf(cluster.node(1));
+        }
+        return owners.keyAt("n" + node, bucket, placeholders.get("$") + name + "-");
+    }
+
+    private RelayPort portOf(JsonElement node) {
+        return relay.portOf(cluster.node(node.getAsInt()).clientAddress());
+    }
+
+    private void balance(RelayPort port) throws IOException {
+        if (balancer == null) {
+            balancer = new Balancer(port.number());
+            placeholders.put("%BALANCER", balancer.address());
+        }
+        balancer.leadTo(port.number());
+    }
+
+    /** Makes each kind of call on keys whose first owner is the node, and then on any keys. */
+    private JsonObject calls(String node) throws IOException {
+        EveryKindOfCall calls = new EveryKindOfCall(this::ask);
+        calls.make(bucket -> keyAt(node, bucket, "call" + calledKeys++));
+        calls.make(bucket -> filledIn("$call" + calledKeys++));
+        return calls.result();
+    }
+
+    private JsonObject resultOf(Line line) throws IOException {
+        JsonObject fields = line.fields();
+        switch (line.op()) {
+            case "relay" -> relay.plan(fields);
+            case "level" -> relay.pretendLevel(fields.get("level").getAsInt());
+            case "use" -> used = fields;
+            case "unlist" -> relay.unlist(fields.get("bucket").getAsString(), fields.has("predecessor"));
+            case "reverse" -> relay.reverseOwners();
+            case "hide" -> relay.hideNodes();
+            case "pass" -> relay.pass(fields);
+            case "share" ->
+                portOf(fields.get("node")).announce(fields.get("share").getAsInt());
+            case "mend" -> relay.mend();
+            case "balance" -> balance(portOf(fields.get("node")));
+            case "calls" -> {
+                return calls(fields.get("node").getAsString());
+            }
+            case "race" -> {
+                return race(fields);
+            }
+            case "follow" -> {
+                return follow(fields);
+            }
+            case "seen" -> {
+                return relay.seen();
+            }
+            default -> {
+                return ask(line.op(), fields);
+            }
+        }
+        return new JsonObject();
+    }
+
+    /** Lets the clients race for one new key after the other. A key must end with the value of its one winner, or with none if all were refused. */
+    private JsonObject race(JsonObject fields) throws IOException {
+        JsonArray wrong = new JsonArray();
+        int won = 0;
+        for (int round = 0; round < fields.get("rounds").getAsInt(); round++) {
+            JsonObject key = new JsonObject();
+            key.addProperty("key", filledIn("$race" + round));
+            fields.add("key", key.get("key"));
+            JsonArray outcomes = ask("race", fields).getAsJsonArray("outcomes");
+            JsonArray winners = new JsonArray();
+            for (int racer = 0; racer < outcomes.size(); racer++) {
+                String outcome = outcomes.get(racer).getAsString();
+                if (outcome.equals("OK")) {
+                    winners.add(fields.getAsJsonArray("clients").get(racer));
+                } else if (!outcome.equals("PRECONDITION_FAILED")) {
+                    wrong.add(outcome);
+                }
+            }
+            JsonArray siblings = ask("read", key).getAsJsonArray("siblings");
+            if (winners.size() > 1 || !winners.equals(siblings)) {
+                wrong.add(outcomes + " left " + siblings);
+            }
+            won += winners.size();
+        }
+        JsonObject result = new JsonObject();
+        result.addProperty("won", won);
+        result.add("wrong", wrong);
+        return result;
+    }
+
+    private JsonObject ask(String op, JsonObject fields) throws IOException {
+        JsonObject step = JsonParser.parseString(filledIn(DEFAULTS)).getAsJsonObject();
+        used.asMap().forEach(step::add);
+        fields.asMap().forEach(step::add);
+        step.addProperty("op", op);
+        String client = step.get("client").getAsString();
+        if (op.equals("connect")) {
+            clients.add(client);
+            step.add("seeds", fields.has("seeds") ? fields.get("seeds") : seeds(fields));
+        } else if (!clients.contains(client)) {
+            ask("connect", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
+        }
+        expand(step);
+        long beganNanos = System.nanoTime();
+        JsonObject result = (client.equals("java") ? java : driver).perform(step);
+        result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
+        remember(result);
+        compareVersion(result);
+        if (result.has("entries")) {
+            applyToCopy(result);
+        }
+        if (result.has("keys")) {
+            result.getAsJsonArray("keys").forEach(key -> scanned.add(key.getAsString()));
+            result.addProperty("scanned", scanned.size());
+        }
+        if (result.has("values")) {
+            result.addProperty("size", result.getAsJsonObject("values").size());
+        }
+        if (fields.has("watched") && op.endsWith("Many")) {
+            relay.seen().asMap().forEach(result::add);
+        }
+        return result;
+    }
+
+    /** Reads pages up to the first complete one. */
+    private JsonObject follow(JsonObject fields) throws IOException {
+        long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
+        JsonObject page = ask("page", fields);
+        while (!page.has("error") && !page.get("complete").getAsBoolean()) {
+            if (System.nanoTime() - endNanos > 0) {
+                page.addProperty("error", "no page was complete");
+            } else {
+                page = ask("page", fields);
+            }
+        }
+        return page;
+    }
+
+    /** Events may repeat, so situations judge the copy that a consumer would have. */
+    private void applyToCopy(JsonObject page) {
+        page.addProperty("count", page.getAsJsonObject("entries").size());
+        page.remove("entries").getAsJsonObject().asMap().forEach((key, values) -> {
+            if (values.isJsonNull()) {
+                copy.remove(key);
+            } else {
+                JsonArray sorted = new JsonArray();
+                values.getAsJsonArray().asList().stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(Object::toString))
+                        .forEach(sorted::add);
+                copy.add(key, sorted);
+            }
+        });
+        page.addProperty("size", copy.size());
+        page.add("copy", copy);
+    }
+
+    private void compareVersion(JsonObject result) {
+        String field = result.has("fence") ? "fence" : "version";
+        long version = result.has(field) ? result.get(field).getAsLong() : 0;
+        if (version != 0) {
+            result.addProperty(
+                    "versionIs", version == lastVersion ? "same" : version > lastVersion ? "higher" : "lower");
+            lastVersion = version;
+        }
+    }
+
+    /** Keeps what later steps may refer to. */
+    private void remember(JsonObject result) {
+        for (String field : List.of("context", "written", "position", "cursor")) {
+            if (result.has(field)) {
+                placeholders.put(
+                        "%" + field.toUpperCase(Locale.ROOT), result.get(field).getAsString());
+            }
+        }
+        if (result.has("siblings") && !result.getAsJsonArray("siblings").isEmpty()) {
+            placeholders.put("%VALUE", result.getAsJsonArray("siblings").get(0).getAsString());
+        }
+    }
+
+    /** Writes out {@code many} keys. */
+    private void expand(JsonObject step) {
+        if (step.has("many")) {
+            JsonArray keys = new JsonArray();
+            JsonObject values = new JsonObject();
+            IntStream.range(0, step.get("many").getAsInt()).forEach(number -> {
+                keys.add(filledIn("$many" + number));
+                values.addProperty(filledIn("$many" + number), "v" + number);
+            });
+            step.add("keys", keys);
+            step.add("values", values);
+        }
+    }
+
+    private JsonArray seeds(JsonObject fields) {
+        List<ClusterNode> nodes = fields.has("nodes")
+                ? fields.getAsJsonArray("nodes").asList().stream()
+                        .map(number -> cluster.node(number.getAsInt()))
+                        .toList()
+                : cluster.nodes();
+        JsonArray seeds = new JsonArray();
+        nodes.stream()
+                .map(ClusterNode::clientAddress)
+                .forEach(address -> seeds.add(fields.has("watched") ? relay.addressOf(address) : address));
+        return seeds;
+    }
+
+    @Override
+    public void close() {
+        try {
+            for (String client : List.copyOf(clients)) {
+                ask("close", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
+            }
+            if (balancer != null) {
+                balancer.close();
+            }
+        } catch (IOException ended) {
+            failure = Objects.requireNonNullElse(failure, "close\n    " + ended.getMessage());
+        } finally {
+            relay.close();
+        }
+    }
+}

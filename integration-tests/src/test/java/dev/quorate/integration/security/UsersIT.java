@@ -1,0 +1,180 @@
+package dev.quorate.integration.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kvctl user} and the SDK at three real nodes. One test, since the cluster takes longer to start than these steps do. */
+@ExtendWith(NodeLogs.class)
+final class UsersIT {
+    private static final String SECRET = "confidential";
+
+    private Cluster cluster;
+    private String admin = "";
+
+    @Test
+    void anOpenClusterIsClosedAndATokenChangesUnderLoad(@TempDir Path folder) throws Exception {
+        try (Cluster started = Cluster.start(
+                folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSettings("logging: {level: warn}\n"))) {
+            cluster = started;
+            close();
+            String shop = succeeds("user add shop --write default/eu- --read prices")
+                    .out()
+                    .strip();
+            rightsHoldAndChange(shop);
+            String next = rotateUnderLoad(shop);
+            aStoppedNodeIsNamedAndCatchesUp(next);
+
+            StringBuilder logs = new StringBuilder();
+            cluster.nodes().forEach(node -> logs.append(node.logText()));
+            assertThat(logs.toString())
+                    .containsPattern("audit: \\{.*\"user\":\"root\".*RevokeToken.*\"result\":\"OK\"}")
+                    .doesNotContain(admin, shop, next, SECRET);
+        }
+    }
+
+    private void close() {
+        assertThat(fails(1, admin, "user ls")).contains("needs cluster level 4", "kvctl cluster upgrade");
+        assertThat(succeeds("cluster upgrade --yes").err()).contains("disks, users, security", "kvctl user");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        cluster.nodes().stream().allMatch(node -> node.cluster().getLevel() >= 4));
+        assertThat(succeeds("user ls").out()).containsPattern("anonymous +admin +-");
+        assertThat(fails(6, admin, "user rm anonymous")).contains("kvctl user add NAME --admin");
+
+        Ended added = succeeds("user add root --admin");
+        assertThat(added.out()).matches("qt_[A-Za-z0-9_-]{43}\n");
+        assertThat(added.err()).contains("shown once", "kvctl user rm anonymous");
+        assertThat(succeeds("user rm anonymous").err()).doesNotContain("warning");
+        assertThat(fails(7, "", "user ls")).contains("TOKEN_UNKNOWN");
+        admin = added.out().strip();
+    }
+
+    private void rightsHoldAndChange(String shop) {
+        for (ClusterNode node : cluster.nodes()) {
+            assertThat(kvctl(shop, "put eu-" + SECRET + " " + SECRET + " -e " + node.clientAddress())
+                            .exitCode())
+                    .isZero();
+        }
+        assertThat(fails(7, shop, "put us-1 x")).contains("kvctl user set shop --write default");
+        assertThat(fails(7, shop, "user ls")).contains("RIGHT_MISSING");
+        assertThat(kvctl(shop, "scan --prefix eu- --keys-only").out()).isEqualTo("eu-" + SECRET + "\n");
+        String hash =
+                succeeds("key where eu-" + SECRET + " -o json").out().replaceAll("(?s).*\"hash\":\"(\\w+)\".*", "$1");
+        succeeds("put other x");
+        assertThat(succeeds("scan --keys-only --hash " + hash).out()).isEqualTo("eu-" + SECRET + "\n");
+
+        assertThat(succeeds("user set shop --revoke prices --read * -o json").out())
+                .startsWith(
+                        "{\"name\":\"shop\",\"admin\":false,\"rights\":[{\"right\":\"read\",\"bucket\":\"*\"},"
+                                + "{\"right\":\"write\",\"bucket\":\"default\",\"prefix\":\"eu-\"}],\"tokens\":[{\"number\":1,");
+        assertThat(succeeds("user set shop --admin").out())
+                .containsPattern("shop +admin, read \\*, write default/eu- +1 \\(20");
+        assertThat(succeeds("user set shop --no-admin").out()).containsPattern("shop +read");
+        assertThat(succeeds("user add pki --no-token --read crats/a*").err()).contains("no bucket crats", "no pattern");
+        assertThat(fails(2, admin, "user set shop --write default/")).contains("empty prefix");
+        assertThat(fails(2, admin, "user token shop --revoke " + shop)).doesNotContain(shop);
+        assertThat(fails(2, admin, "user rm " + shop)).doesNotContain(shop);
+        assertThat(fails(4, admin, "user token shpo")).contains("no user shpo");
+        assertThat(fails(6, admin, "user add shop")).contains("user shop exists");
+        assertThat(fails(6, admin, "user set root --no-admin")).contains("no admin");
+    }
+
+    /** Returns the new token. */
+    private String rotateUnderLoad(String former) throws Exception {
+        AtomicBoolean running = new AtomicBoolean(true);
+        AtomicLong calls = new AtomicLong();
+        try (QuorateClient client = client(former);
+                QuorateClient forgotten = client(former)) {
+            forgotten.bucket("default").get("eu-1");
+            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+                while (running.get()) {
+                    String key = "eu-" + SECRET + calls.incrementAndGet();
+                    client.bucket("default").put(key, SECRET.getBytes(StandardCharsets.UTF_8));
+                    client.bucket("default").get(key);
+                }
+            });
+            Runnable someCalls = () -> {
+                long goal = calls.get() + 100;
+                await().atMost(Duration.ofMinutes(2)).until(() -> load.isDone() || calls.get() > goal);
+            };
+            someCalls.run();
+            String next = succeeds("user token shop").out().strip();
+            client.rotateToken(next);
+            someCalls.run();
+            assertThat(succeeds("user token shop --revoke 1").out()).containsPattern("eu- +2 \\(");
+            someCalls.run();
+            running.set(false);
+            load.get();
+
+            assertThatThrownBy(() -> forgotten.bucket("default").get("eu-1"))
+                    .isInstanceOfSatisfying(
+                            QuorateException.class,
+                            refused -> assertThat(refused.reason()).isEqualTo(QuorateException.Reason.TOKEN_UNKNOWN));
+            return next;
+        }
+    }
+
+    private void aStoppedNodeIsNamedAndCatchesUp(String shop) throws Exception {
+        ClusterNode away = cluster.node(3);
+        away.stop();
+        assertThat(succeeds("user rm shop").err()).contains("n3 did not confirm");
+        away.start();
+
+        await().atMost(Duration.ofMinutes(2))
+                .until(() ->
+                        kvctl(admin, "get other -e " + away.clientAddress()).exitCode() == 0);
+        assertThat(fails(7, shop, "get other -e " + away.clientAddress())).contains("TOKEN_UNKNOWN");
+    }
+
+    private QuorateClient client(String token) {
+        return QuorateClient.builder()
+                .seeds(cluster.seeds())
+                .token(token)
+                .requestTimeout(Trial.TIMEOUT)
+                .build();
+    }
+
+    private Ended succeeds(String line) {
+        Ended ended = kvctl(admin, line);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
+    }
+
+    private String fails(int exitCode, String token, String line) {
+        Ended ended = kvctl(token, line);
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
+        return ended.said();
+    }
+
+    private Ended kvctl(String token, String line) {
+
+        Map<String, String> environment =
+                new HashMap<>(Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"));
+        if (!token.isEmpty()) {
+            environment.put("KVCTL_TOKEN", token);
+        }
+        return InProcessKvctl.run(cluster.node(1).folder(), environment, line.split(" "));
+    }
+}

@@ -1,0 +1,245 @@
+package dev.quorate.integration.storage;
+
+import static dev.quorate.integration.process.Complaints.assertComplains;
+import static dev.quorate.integration.process.Complaints.complaint;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.integration.Alone;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Tolerance;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.SmallDisk;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.QuorateException.Reason;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node on a small disk that fills up. Needs root, to mount it. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Alone
+final class FullDiskIT {
+    private static final Duration SOON = Duration.ofSeconds(40);
+    private static final Duration UNTIL_KNOWN = Duration.ofSeconds(2);
+    private static final int CLIENTS = 16;
+    private static final String SMALL_STORAGE =
+            "{dir: %s, memoryTable: 1MiB, logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 8MiB,"
+                    + " reservePercent: 0}";
+
+    @TempDir
+    private Path folder;
+
+    /** The records are in runs at the latest level, and in one B-tree at level 1. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeWithAFullDiskRefusesOnlyPutsUntilThereIsRoom(boolean latestLevel) throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
+            fillUpAndMakeRoom(disk, latestLevel ? ClusterPlan.of(1, 51) : ClusterPlan.plaintextAtLevelOne(1, 51));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ext4", "tmpfs", "btrfs"})
+    void aNodeWithoutAnyFreeSpaceStartsAndServesReadsAndDeletes(String type) throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"), type)) {
+            ClusterPlan plan = ClusterPlan.of(1, 52).withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
+            try (Cluster cluster = Cluster.start(folder, plan)) {
+                ClusterNode node = cluster.node(1);
+                try (QuorateClient client = cluster.client()) {
+                    Bucket<String> bucket = client.bucket("default", Codec.utf8());
+                    bucket.put("kept", "before");
+                    bucket.put("deleted", "before");
+                    disk.fill(0);
+                    await("puts are refused")
+                            .atMost(SOON)
+                            .ignoreExceptionsMatching(FullDiskIT::isStillTaken)
+                            .until(() -> complaint(() -> bucket.put("new", "v")).reason() == Reason.STORAGE_FULL);
+                }
+                assertThat(node.alive()).isTrue();
+                await("the log says so")
+                        .atMost(SOON)
+                        .untilAsserted(() -> assertThat(node.logText()).contains("puts are refused", "Next: "));
+                node.kill();
+                node.start();
+                cluster.awaitReady();
+                assertThat(node.status().getStorageProblem()).contains("puts are refused", "Next: ");
+                Programs.Ended shown = cluster.kvctl("cluster", "status");
+                assertThat(shown.out()).as("%s", shown).contains("storage full", "n1: puts are refused");
+                try (QuorateClient client = cluster.client()) {
+                    Bucket<String> bucket = client.bucket("default", Codec.utf8());
+                    assertThat(bucket.get("kept").value()).isEqualTo("before");
+                    bucket.delete("deleted");
+                    assertThat(bucket.get("deleted").isPresent()).isFalse();
+                    assertThat(complaint(() -> bucket.put("new", "v")).reason()).isEqualTo(Reason.STORAGE_FULL);
+                    disk.makeRoom();
+                    await("puts are taken again")
+                            .atMost(SOON)
+                            .ignoreException(QuorateException.class)
+                            .until(() -> {
+                                bucket.put("after", "v");
+                                return true;
+                            });
+                }
+                await("nothing is wrong any more")
+                        .atMost(SOON)
+                        .until(() -> node.status().getStorageProblem().isEmpty());
+                await("the log says so")
+                        .atMost(SOON)
+                        .untilAsserted(() -> assertThat(node.logText()).contains("puts are accepted"));
+            }
+        }
+    }
+
+    /** Free space does not show a quota, and a partial write looks like that of a broken disk. */
+    @Test
+    void aUsedUpQuotaIsAFullDisk() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"), "btrfs")) {
+            disk.setQuota("40M");
+            // Otherwise, this would need thousands of puts.
+            Files.write(disk.folder().resolve("others"), new byte[20 << 20]);
+            ClusterPlan plan = ClusterPlan.of(1, 53).withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
+            try (Cluster cluster = Cluster.start(folder, plan);
+                    QuorateClient client = cluster.client()) {
+                ClusterNode node = cluster.node(1);
+                Bucket<String> bucket = client.bucket("default", Codec.utf8());
+                bucket.put("kept", "before");
+                String large = "v".repeat(10_000);
+                assertThat(complaint(() -> {
+                                    for (int key = 0; key < 1000; key++) {
+                                        bucket.put("key" + key, large);
+                                    }
+                                })
+                                .reason())
+                        .isEqualTo(Reason.STORAGE_FULL);
+                await("the node says why")
+                        .atMost(SOON)
+                        .untilAsserted(() ->
+                                assertThat(node.status().getStorageProblem()).contains("quota"));
+                assertThat(bucket.get("kept").value()).isEqualTo("before");
+                disk.setQuota("none");
+                await("puts are taken again")
+                        .atMost(SOON)
+                        .ignoreException(QuorateException.class)
+                        .until(() -> {
+                            bucket.put("after", "v");
+                            return true;
+                        });
+                assertThat(node.logText()).doesNotContain("\tat ");
+            }
+        }
+    }
+
+    /** As after a disk error: the file system accepts no writes until it is mounted again. */
+    @Test
+    void aFileSystemThatBecomesReadOnlyIsReportedAndReadsWork() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"), "ext4")) {
+            ClusterPlan plan = ClusterPlan.of(1, 55).withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
+            try (Cluster cluster = Cluster.start(folder, plan);
+                    QuorateClient client = cluster.client()) {
+                Bucket<String> bucket = client.bucket("default", Codec.utf8());
+                bucket.put("kept", "before");
+                disk.giveUp();
+                await("puts are refused")
+                        .atMost(SOON)
+                        .until(() -> complaint(() -> bucket.put("new", "v")).reason() == Reason.STORAGE_FULL);
+                // LMDB may have noticed it first. Then the first write that reaches the log has an unknown outcome.
+                await("deletes are refused")
+                        .atMost(SOON)
+                        .until(() -> complaint(() -> bucket.delete("other")).reason() == Reason.STORAGE_FULL);
+                assertThat(complaint(() -> bucket.delete("kept")).reason()).isEqualTo(Reason.STORAGE_FULL);
+                assertThat(bucket.get("kept").value()).isEqualTo("before");
+                assertThat(cluster.node(1).status().getStorageProblem()).contains("cannot be written", "Next: ");
+            }
+        }
+    }
+
+    /** A node with a full disk is missing for writes, but still answers reads. */
+    @Test
+    void theClusterTakesWritesWhileOneDiskIsFull() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
+            ClusterPlan plan = ClusterPlan.of(3, Trial.SEED);
+            Cluster cluster = Cluster.prepare(folder, plan);
+            cluster.configure(1, plan.withStorage(disk.folder().resolve("data"), SMALL_STORAGE));
+            try (Trial trial = Trial.start("FullDiskIT", cluster, CLIENTS)) {
+                trial.phase("the disk of n1 is filled", Tolerance.few(UNTIL_KNOWN));
+                disk.fill(0);
+                trial.goOn(Duration.ofSeconds(6));
+                assertThat(cluster.node(1).alive()).isTrue();
+                trial.phase("there is room again", Tolerance.few(UNTIL_KNOWN));
+                disk.makeRoom();
+                trial.goOn(Duration.ofSeconds(3));
+                trial.endLoad();
+                trial.judge();
+            }
+        }
+    }
+
+    private void fillUpAndMakeRoom(SmallDisk disk, ClusterPlan shape) throws Exception {
+        ClusterPlan plan = shape.withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
+        try (Cluster cluster = Cluster.start(folder, plan);
+                QuorateClient client = cluster.client()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            bucket.put("kept", "before");
+            bucket.put("deleted", "before");
+
+            // First down to the reserve, then to the last byte.
+            for (long left : new long[] {4 << 20, 0}) {
+                disk.fill(left);
+                await("puts are refused")
+                        .atMost(SOON)
+                        .ignoreExceptionsMatching(FullDiskIT::isStillTaken)
+                        .until(() -> {
+                            QuorateException refusal = complaint(() -> bucket.put("new", "v"));
+                            return refusal.reason() == Reason.STORAGE_FULL && !refusal.outcomeUnknown();
+                        });
+                if (plan.shape() == ClusterPlan.Shape.PRODUCTION) {
+                    assertComplains(cluster.kvctl("put", "new", "v"), 5, "[STORAGE_FULL]", "free or add disk space");
+                }
+                assertThat(bucket.get("kept").value()).isEqualTo("before");
+                bucket.delete("deleted");
+                assertThat(bucket.get("deleted").isPresent()).isFalse();
+                assertThat(cluster.node(1).alive()).isTrue();
+            }
+
+            disk.makeRoom();
+            await("puts are taken again")
+                    .atMost(SOON)
+                    .ignoreException(QuorateException.class)
+                    .until(() -> {
+                        bucket.put("after", "v");
+                        return true;
+                    });
+            cluster.node(1).kill();
+            cluster.node(1).start();
+            cluster.awaitReady();
+            try (QuorateClient fresh = cluster.client()) {
+                Bucket<String> again = fresh.bucket("default", Codec.utf8());
+                assertThat(again.get("kept").value()).isEqualTo("before");
+                assertThat(again.get("after").value()).isEqualTo("v");
+                assertThat(again.get("deleted").isPresent()).isFalse();
+            }
+            assertThat(cluster.node(1).logText()).doesNotContain("\tat ");
+        }
+    }
+
+    /** The node measures its disk only from time to time, so it may still accept some puts. */
+    private static boolean isStillTaken(Throwable thrown) {
+        return thrown instanceof AssertionError;
+    }
+}
