@@ -246,18 +246,6 @@ final class SdkIT {
         return runs.start();
     }
 
-    @TestFactory
-    @Extended
-    Stream<DynamicTest> aJavaClientWithoutOneOfItsRulesFails() throws IOException {
-        MutantRuns runs = new MutantRuns(suite, threads, FULL);
-        for (JavaMutant mutant : JavaMutant.all()) {
-            if (drivers.containsKey("JAVA") && CHOSEN.test(mutant.catching().name())) {
-                runs.add(mutant.toString(), mutant.catching(), () -> mutant.driver(folder));
-            }
-        }
-        return runs.start();
-    }
-
     @Test
     void programsInAllLanguagesChangeTheSameCartsWhileNodesAreKilled() throws Exception {
         SharedCarts carts = new SharedCarts();

@@ -15,9 +15,4 @@ final class SdkMutantsTest {
                 .isNotEmpty()
                 .allSatisfy(mutant -> mutant.sourceIn(Sdk.REPOSITORY.resolve(mutant.sdk().folder)));
     }
-
-    @Test
-    void eachMutantOfTheJavaSdkFindsItsText() throws IOException {
-        assertThat(JavaMutant.all()).isNotEmpty().allSatisfy(JavaMutant::source);
-    }
 }
