@@ -15,6 +15,7 @@ import dev.quorate.proto.admin.v1.ListTransfersResponse;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,14 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Changes of a cluster as an operator makes them: staged, planned, looked at, committed, and waited for. */
 public final class Changes {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final String test;
@@ -97,7 +96,7 @@ public final class Changes {
 
     public static <A> A ask(ClusterNode node, Function<ClusterServiceBlockingStub, A> call) {
         return node.askAdmin(channel ->
-                call.apply(ClusterServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS)));
+                call.apply(ClusterServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Patience.LIMIT)));
     }
 
     public static Ring ring(ClusterNode asked) {
@@ -212,7 +211,6 @@ public final class Changes {
                 .as("slots of %s, whose share is %.1f", node, share)
                 .isBetween(share - tolerance(share), share + tolerance(share)));
         await("all nodes know the same owners")
-                .atMost(SOON)
                 .pollInterval(POLL)
                 .untilAsserted(() -> assertThat(belonging())
                         .allSatisfy(node -> assertThat(ring(node))

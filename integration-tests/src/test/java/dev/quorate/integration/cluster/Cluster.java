@@ -8,6 +8,7 @@ import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,11 +23,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of real processes on this machine. Closing it ends them all by force. */
+/**
+ * A cluster on this machine, with real sockets and files. Closing it ends all nodes. The plan says whether they are processes or run in this JVM:
+ *
+ * <pre>{@code
+ * Cluster.start(folder, ClusterPlan.of(3, seed).inThisJvm());        // own settings, files, metrics or ring
+ * Cluster.start(folder, ClusterPlan.of(3, seed).inThisJvmExcept(3)); // the test kills or pauses n3
+ * Cluster.start(folder, ClusterPlan.of(3, seed));                    // three processes
+ * }</pre>
+ *
+ * A test that needs only the wire, a command or a client takes the {@link SharedCluster}.
+ */
 public final class Cluster implements AutoCloseable {
-    /** Enough for nine JVMs that start at once on two busy cores. */
-    private static final Duration READY_PATIENCE = Duration.ofMinutes(3);
-
     private final ClusterPlan plan;
     private final List<ClusterNode> nodes;
     private final List<ClusterNode> former = new CopyOnWriteArrayList<>();
@@ -47,7 +55,11 @@ public final class Cluster implements AutoCloseable {
         List<Integer> peerPorts =
                 Stream.generate(FreePorts::next).limit(plan.nodes()).sorted().toList();
         List<ClusterNode> nodes = IntStream.rangeClosed(1, plan.nodes())
-                .mapToObj(number -> new ClusterNode(number, folder.resolve("n" + number), peerPorts.get(number - 1)))
+                .mapToObj(number -> new ClusterNode(
+                        number,
+                        folder.resolve("n" + number),
+                        peerPorts.get(number - 1),
+                        plan.isProcess().test(number)))
                 .toList();
         Operator operator = plan.shape() == ClusterPlan.Shape.PRODUCTION
                 ? Operator.withNewAuthority(folder.resolve("operator"))
@@ -83,7 +95,7 @@ public final class Cluster implements AutoCloseable {
                     "--nodes=" + plan.nodes(),
                     "--replicas=" + plan.replicas(),
                     "--slots=" + plan.slots(),
-                    "--wait=" + READY_PATIENCE.toSeconds() + "s");
+                    "--wait=" + Patience.LIMIT.toSeconds() + "s");
         }
         awaitAllHaveMet();
         if (!founded && operator != null) {
@@ -100,7 +112,6 @@ public final class Cluster implements AutoCloseable {
         }
         operator().addUser(seeds());
         await("all nodes know the user")
-                .atMost(READY_PATIENCE)
                 .ignoreException(StatusRuntimeException.class)
                 .until(() -> nodes.stream().allMatch(node -> node.users().equals(List.of(Operator.USER))));
     }
@@ -109,7 +120,6 @@ public final class Cluster implements AutoCloseable {
         awaitReady();
         // New nodes answer no reads before all have met, since they could be nodes with wiped disks.
         await("all nodes have met")
-                .atMost(READY_PATIENCE)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() ->
                         nodes.stream().allMatch(node -> node.status().getState().equals("READY")));
@@ -128,7 +138,6 @@ public final class Cluster implements AutoCloseable {
         int level = Changes.ask(node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()))
                 .getLevel();
         await("all nodes have level " + level)
-                .atMost(READY_PATIENCE)
                 .until(() -> nodes.stream().allMatch(node -> node.cluster().getLevel() == level));
     }
 
@@ -159,7 +168,8 @@ public final class Cluster implements AutoCloseable {
                         .max()
                         .orElse(0);
         Path folder = node(1).folder().resolveSibling("n" + number);
-        ClusterNode newcomer = new ClusterNode(number, folder, FreePorts.next());
+        ClusterNode newcomer = new ClusterNode(
+                number, folder, FreePorts.next(), plan.isProcess().test(number));
         configure(newcomer, plan.yamlOfNewcomer(this, newcomer, weight, token));
         newcomer.start();
         nodes.add(newcomer);
@@ -220,18 +230,15 @@ public final class Cluster implements AutoCloseable {
     public void awaitReady(List<ClusterNode> expected) {
         List<String> ids = expected.stream().map(ClusterNode::id).toList();
         List<ClusterNode> waiting = new ArrayList<>(expected);
-        await("readiness of " + ids)
-                .atMost(READY_PATIENCE)
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> {
-                    for (ClusterNode node : waiting) {
-                        if (!node.alive()) {
-                            throw new AssertionError(node.id() + " ended instead of getting ready:\n" + node.logTail());
-                        }
-                    }
-                    waiting.removeIf(node -> node.reaches(ids));
-                    return waiting.isEmpty();
-                });
+        await("readiness of " + ids).pollInterval(Duration.ofMillis(50)).until(() -> {
+            for (ClusterNode node : waiting) {
+                if (!node.alive()) {
+                    throw new AssertionError(node.id() + " ended instead of getting ready:\n" + node.logTail());
+                }
+            }
+            waiting.removeIf(node -> node.reaches(ids));
+            return waiting.isEmpty();
+        });
     }
 
     /** The client addresses of all nodes. */
@@ -277,13 +284,23 @@ public final class Cluster implements AutoCloseable {
         operator().succeeds(seeds(), arguments);
     }
 
+    /** Runs {@code kvctl bucket create} with these options, and waits until all living nodes know the bucket. */
+    public void createBucket(String name, String... options) {
+        administer(Stream.concat(Stream.of("bucket", "create", name), Stream.of(options))
+                .toArray(String[]::new));
+        await("all nodes know the bucket " + name)
+                .until(() -> nodes.stream()
+                        .filter(ClusterNode::alive)
+                        .allMatch(node -> node.buckets().contains(name)));
+    }
+
     @Override
     public void close() {
+        everStarted().forEach(ClusterNode::abandon);
         try {
             for (ClusterNode node : everStarted()) {
-                node.disconnect();
                 if (node.alive()) {
-                    node.kill();
+                    node.awaitEnd();
                 }
             }
         } catch (InterruptedException interrupted) {

@@ -7,19 +7,21 @@ import dev.quorate.certificates.PemException;
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauser;
 import dev.quorate.cli.faults.Pauses;
-import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.ListUsersRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -33,36 +35,37 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One node as a process of its own, with a folder, three ports and a log file that stay the same over its restarts. */
+/** One node, in a process or in this JVM, with a folder, three ports and a log file that stay the same over its restarts. */
 public final class ClusterNode {
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(30);
     private static final int LOG_TAIL_CHARS = 6_000;
 
     private final int number;
     private final Path folder;
+    private final boolean isProcess;
     private final int clientPort = FreePorts.next();
     private final int peerPort;
     private final int adminPort = FreePorts.next();
     private List<String> launcher = List.of();
     private String release = Programs.THIS_RELEASE;
-    private @Nullable Process process;
+    private volatile @Nullable NodeRun run;
     private @Nullable Pauser pauser;
     private @Nullable Path authority;
     private @Nullable ManagedChannel adminChannel;
 
-    ClusterNode(int number, Path folder, int peerPort) {
+    ClusterNode(int number, Path folder, int peerPort, boolean isProcess) {
+        this.isProcess = isProcess;
         this.number = number;
         this.peerPort = peerPort;
         this.folder = folder;
@@ -113,16 +116,19 @@ public final class ClusterNode {
     }
 
     public boolean alive() {
-        return process != null && process.isAlive();
+        NodeRun last = run;
+        return last != null && last.alive();
     }
 
     /** Later starts use this command, which must end with an exec of the node. */
     public void launchedBy(String... command) {
+        requireProcess("a launcher");
         launcher = List.of(command);
     }
 
     /** Later starts run that release: {@link FormerRelease#classPath} or {@link Programs#THIS_RELEASE}. */
     public void install(String classPath) {
+        requireProcess("another release");
         release = classPath;
     }
 
@@ -135,34 +141,45 @@ public final class ClusterNode {
     public void start() throws IOException {
         assertThat(alive()).as("%s runs already", id()).isFalse();
         disconnect();
+        heal();
+        run = isProcess
+                ? ProcessRun.start(command(), folder, log(), diskFault())
+                : InJvmRun.start(configuration(), log());
+    }
+
+    private List<String> command() {
         List<String> command = new ArrayList<>(launcher);
         command.addAll(
                 Programs.kvnodeOf(release, "run", "--config", configuration().toString()));
-        heal();
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put(DiskFault.VARIABLE, diskFault().toString());
-        Process started = builder.directory(folder.toFile())
-                .redirectInput(Path.of("/dev/null").toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                .start();
-        Orphans.started(started);
-        process = started;
+        return command;
     }
 
     /** A crash, without a flush. */
     public void kill() throws InterruptedException {
-        assertThat(process().destroyForcibly().waitFor(STOP_PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .as("%s ends when killed", id())
-                .isTrue();
+        requireProcess("a kill");
+        run().abandon();
+        awaitEnd();
         endPauses();
+    }
+
+    /** Ends it in the quickest way, and does not wait. */
+    void abandon() {
+        disconnect();
+        endPauses();
+        if (alive()) {
+            run().abandon();
+        }
     }
 
     /** Deletes its data while it is down. */
     public void wipe() throws IOException {
         assertThat(alive()).as("%s runs", id()).isFalse();
+        deleteTree(folder.resolve("data"));
+    }
+
+    static void deleteTree(Path root) throws IOException {
         List<Path> deepestFirst;
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+        try (Stream<Path> files = Files.walk(root)) {
             deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path file : deepestFirst) {
@@ -170,19 +187,20 @@ public final class ClusterNode {
         }
     }
 
-    /** Stops it with SIGTERM, as a service manager does; returns the exit code. */
+    /** Stops it in good order, as a service manager does with SIGTERM; returns the exit code. */
     public int stop() throws InterruptedException {
         disconnect();
         heal();
-        process().destroy();
+        run().stop();
         return awaitEnd();
     }
 
     public int awaitEnd() throws InterruptedException {
-        assertThat(process().waitFor(STOP_PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .as("%s ends within %s; its log ends with\n%s", id(), STOP_PATIENCE, logTail())
-                .isTrue();
-        return process().exitValue();
+        try {
+            return run().exitCode().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException hangs) {
+            throw new AssertionError(id() + " does not end; its log ends with\n" + logTail(), hangs);
+        }
     }
 
     /** It keeps its connections, but does not answer. */
@@ -199,6 +217,7 @@ public final class ClusterNode {
 
     /** The syncs of its commit log wait, until it is healed or ends. Nodes of earlier releases ignore this. */
     public void disturb(DiskFault fault) throws IOException {
+        requireProcess("a disk fault");
         fault.write(diskFault());
     }
 
@@ -231,8 +250,21 @@ public final class ClusterNode {
     }
 
     private Process process() {
-        assertThat(process).as("%s was started", id()).isNotNull();
-        return process;
+        requireProcess("a signal");
+        return ((ProcessRun) run()).process();
+    }
+
+    private void requireProcess(String need) {
+        if (!isProcess) {
+            throw new IllegalStateException(
+                    "%s needs a process, but %s runs in this JVM: plan the cluster with inThisJvmExcept(%d)"
+                            .formatted(need, id(), number));
+        }
+    }
+
+    private NodeRun run() {
+        assertThat(run).as("%s was started", id()).isNotNull();
+        return run;
     }
 
     /** Its whole log, over all restarts. */
@@ -251,23 +283,33 @@ public final class ClusterNode {
 
     public GetNodeStatusResponse status() {
         return askAdmin(channel -> NodeServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(ANSWER_PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
     }
 
     public GetClusterResponse cluster() {
         return askAdmin(channel -> ClusterServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(ANSWER_PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .getCluster(GetClusterRequest.getDefaultInstance()));
     }
 
     public List<String> users() {
         return askAdmin(channel -> UserServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ANSWER_PATIENCE)
+                        .withDeadlineAfter(Patience.LIMIT)
                         .listUsers(ListUsersRequest.getDefaultInstance()))
                 .getUsersList()
                 .stream()
                 .map(User::getName)
+                .toList();
+    }
+
+    List<String> buckets() {
+        return askAdmin(channel -> BucketServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(Patience.LIMIT)
+                        .listBuckets(ListBucketsRequest.getDefaultInstance()))
+                .getBucketsList()
+                .stream()
+                .map(bucket -> bucket.getName())
                 .toList();
     }
 
@@ -293,7 +335,7 @@ public final class ClusterNode {
     /** The value of a metric without labels. */
     public double metric(String name) {
         String text = askAdmin(channel -> NodeServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(ANSWER_PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
                 .getText());
         String begin = "quorate_" + name + " ";

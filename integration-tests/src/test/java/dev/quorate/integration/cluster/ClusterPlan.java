@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
  * @param storage more settings below {@code storage}
  * @param datacenters of each node, which then has a rack of its own; empty for no labels
  * @param proxied which connections pass a proxy: those of peers, and perhaps those of clients that started at another node
+ * @param isProcess by the number of a node; the other nodes run in this JVM
  */
 public record ClusterPlan(
         Shape shape,
@@ -30,7 +32,8 @@ public record ClusterPlan(
         String settings,
         Storage storage,
         Set<Links.Port> proxied,
-        List<String> datacenters) {
+        List<String> datacenters,
+        IntPredicate isProcess) {
     /** @param directory of one node's data; relative to the node's own folder */
     public record Storage(Path directory, String settings) {}
 
@@ -67,7 +70,33 @@ public record ClusterPlan(
                         "{dir: %s, memoryTable: " + System.getProperty("memoryTable", "2MiB")
                                 + ", logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 16MiB, reservePercent: 0}"),
                 Set.of(),
-                List.of());
+                List.of(),
+                number -> true);
+    }
+
+    /**
+     * The nodes run in the test's JVM, where one costs a small part of what a process does. They start, stop, restart, join, are wiped, and have metrics
+     * and a log of their own. Signals, disk faults, launchers and other releases need a process.
+     */
+    public ClusterPlan inThisJvm() {
+        return inThisJvmExcept();
+    }
+
+    /** Only the nodes with these numbers are processes, so that the test can kill or pause them. The numbers may include nodes that join later. */
+    public ClusterPlan inThisJvmExcept(Integer... processes) {
+        return new ClusterPlan(
+                shape,
+                nodes,
+                replicas,
+                slots,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                settings,
+                storage,
+                proxied,
+                datacenters,
+                Set.of(processes)::contains);
     }
 
     /** Only connections between nodes pass proxies. */
@@ -86,7 +115,18 @@ public record ClusterPlan(
 
     private ClusterPlan withProxied(Set<Links.Port> ports) {
         return new ClusterPlan(
-                shape, nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, ports, datacenters);
+                shape,
+                nodes,
+                replicas,
+                slots,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                settings,
+                storage,
+                ports,
+                datacenters,
+                isProcess);
     }
 
     /** So many nodes in each of these datacenters, in the order of their numbers. */
@@ -95,12 +135,34 @@ public record ClusterPlan(
                 .mapToObj(node -> names[node / nodesInEach])
                 .toList();
         return new ClusterPlan(
-                shape, nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, proxied, labels);
+                shape,
+                nodes,
+                replicas,
+                slots,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                settings,
+                storage,
+                proxied,
+                labels,
+                isProcess);
     }
 
     public ClusterPlan withReplicas(int number) {
         return new ClusterPlan(
-                shape, nodes, number, slots, clusterId, hashSeed, clusterKey, settings, storage, proxied, datacenters);
+                shape,
+                nodes,
+                number,
+                slots,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                settings,
+                storage,
+                proxied,
+                datacenters,
+                isProcess);
     }
 
     public ClusterPlan withSlots(int number) {
@@ -115,17 +177,40 @@ public record ClusterPlan(
                 settings,
                 storage,
                 proxied,
-                datacenters);
+                datacenters,
+                isProcess);
     }
 
     public ClusterPlan withClusterId(String id) {
         return new ClusterPlan(
-                shape, nodes, replicas, slots, id, hashSeed, clusterKey, settings, storage, proxied, datacenters);
+                shape,
+                nodes,
+                replicas,
+                slots,
+                id,
+                hashSeed,
+                clusterKey,
+                settings,
+                storage,
+                proxied,
+                datacenters,
+                isProcess);
     }
 
     public ClusterPlan withSettings(String lines) {
         return new ClusterPlan(
-                shape, nodes, replicas, slots, clusterId, hashSeed, clusterKey, lines, storage, proxied, datacenters);
+                shape,
+                nodes,
+                replicas,
+                slots,
+                clusterId,
+                hashSeed,
+                clusterKey,
+                lines,
+                storage,
+                proxied,
+                datacenters,
+                isProcess);
     }
 
     public ClusterPlan withStorage(Path directory, String inline) {
@@ -140,7 +225,8 @@ public record ClusterPlan(
                 settings,
                 new Storage(directory, inline),
                 proxied,
-                datacenters);
+                datacenters,
+                isProcess);
     }
 
     /** Only founding files can give each node its own proxies. */

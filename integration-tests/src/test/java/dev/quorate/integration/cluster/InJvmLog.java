@@ -1,0 +1,54 @@
+package dev.quorate.integration.cluster;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives each node in this JVM a log file of its own. A line belongs to the node whose threads started the thread that logs it. All other lines go on to
+ * standard error.
+ */
+final class InJvmLog extends Filter<ILoggingEvent> {
+    private static final InheritableThreadLocal<Path> FILE = new InheritableThreadLocal<>();
+
+    static {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().next().addFilter(new InJvmLog(context));
+    }
+
+    private final PatternLayout layout = new PatternLayout();
+
+    private InJvmLog(LoggerContext context) {
+        layout.setContext(context);
+        layout.setPattern("%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\", UTC} %-5level %logger{0}: %escaped%n%rEx");
+        layout.start();
+    }
+
+    /** For the calling thread, and all threads that descend from it. */
+    static void directTo(Path file) {
+        FILE.set(file);
+    }
+
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+        Path file = FILE.get();
+        if (file == null) {
+            return FilterReply.NEUTRAL;
+        }
+        try {
+            Files.writeString(file, layout.doLayout(event), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            return FilterReply.DENY;
+        } catch (IOException folderDeleted) {
+            // A thread of a library has outlived the node that started it.
+            return FilterReply.NEUTRAL;
+        }
+    }
+}
