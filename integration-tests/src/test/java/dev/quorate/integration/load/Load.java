@@ -1,5 +1,6 @@
 package dev.quorate.integration.load;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
@@ -18,7 +19,7 @@ import dev.quorate.simulation.check.History.Evidence;
 import dev.quorate.simulation.check.History.Intent;
 import dev.quorate.simulation.check.History.Seen;
 import dev.quorate.simulation.check.History.Write;
-import java.time.Duration;
+import dev.quorate.testing.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -28,13 +29,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -58,18 +56,23 @@ public final class Load implements AutoCloseable {
     private static final int CARELESS_KEYS = 10;
     private static final int SETS = 6;
     private static final int WRITES_PER_KEY = 100;
-    private static final long LONGEST_PAUSE_MILLIS = 20;
-    /** Enough that a client has asked most nodes. */
-    private static final int STEPS_TO_CONNECT = 5;
+
+    /** Steps in a row. Three in four write, and they reach all nodes, so a client that keeps failing at one node never has so many. */
+    private static final int STEPS_TO_BE_SERVED = 15;
+
+    /** Gives each load its own keys, so that several can use one cluster in turn. */
+    private static final AtomicInteger LOADS = new AtomicInteger();
 
     /** A request that had no answer. */
-    record Failed(long atNanos, String client, String request, QuorateException failure) {}
+    public record Failed(long beganNanos, long endedNanos, String client, String request, QuorateException failure) {}
 
     /** A key under load, with the number of writes it has had. */
     private record Live(String name, AtomicInteger writes) {}
 
     private final History history = new History(Evidence.BLACK_BOX, REPLICAS);
     private final List<QuorateClient> clients = new CopyOnWriteArrayList<>();
+    private final String prefix = "load" + LOADS.incrementAndGet() + "-";
+    private final List<Client> working = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicBoolean over = new AtomicBoolean();
     private final Queue<Throwable> defects = new ConcurrentLinkedQueue<>();
@@ -82,16 +85,17 @@ public final class Load implements AutoCloseable {
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Set<String> attempted = ConcurrentHashMap.newKeySet();
     private final AtomicInteger mostSiblings = new AtomicInteger();
-    private final AtomicReference<Latencies> latencies = new AtomicReference<>(new Latencies());
 
-    private final AtomicInteger connected = new AtomicInteger();
+    private final Pace pace;
     private final AtomicInteger reconnected = new AtomicInteger();
     private final ReadOptions reads;
     private final WriteOptions writes;
     private final WriteOptions blindWrites;
     private volatile UnaryOperator<QuorateClient.Builder> credentials;
 
-    private Load(UnaryOperator<QuorateClient.Builder> credentials, ReadOptions reads, WriteOptions writes) {
+    private Load(
+            UnaryOperator<QuorateClient.Builder> credentials, int clients, ReadOptions reads, WriteOptions writes) {
+        this.pace = new Pace(clients);
         this.reads = reads;
         this.writes = writes;
         this.blindWrites = writes.withCarryContext(false);
@@ -99,64 +103,50 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * Writes the first values and starts the clients. Returns when all have connected, since hundreds of TLS handshakes keep new JVMs busy for seconds.
+     * Writes the first values and starts the clients. Returns when all are served.
      *
      * @param seeds the first nodes of the clients, used in turn
      */
-    static Load start(
-            List<String> seeds,
-            UnaryOperator<QuorateClient.Builder> credentials,
-            int clients,
-            Duration timeout,
-            long seed) {
+    static Load start(Cluster cluster, List<String> seeds, int clients) {
         return start(
-                new Load(credentials, ReadOptions.DEFAULT.withR(QUORUM), WriteOptions.DEFAULT.withW(QUORUM)),
+                new Load(
+                        cluster::authorize,
+                        clients,
+                        ReadOptions.DEFAULT.withR(QUORUM),
+                        WriteOptions.DEFAULT.withW(QUORUM)),
                 seeds,
-                clients,
-                timeout,
-                seed);
+                clients);
     }
 
     /** The same with the bucket's R and W, for a cluster whose replicas grow. Every strict read must meet every strict write. */
-    public static Load startWithDefaults(Cluster cluster, int clients, Duration timeout, long seed) {
+    public static Load startWithDefaults(Cluster cluster, int clients) {
         return start(
-                new Load(cluster::authorize, ReadOptions.DEFAULT, WriteOptions.DEFAULT),
+                new Load(cluster::authorize, clients, ReadOptions.DEFAULT, WriteOptions.DEFAULT),
                 List.of(cluster.seeds()),
-                clients,
-                timeout,
-                seed);
+                clients);
     }
 
-    private static Load start(Load load, List<String> seeds, int clients, Duration timeout, long seed) {
+    private static Load start(Load load, List<String> seeds, int clients) {
         try {
             for (int i = 0; i < clients; i++) {
-                String first = seeds.get(i % seeds.size());
-                Client one = load
-                .new Client(
-                        "c" + i,
-                        () -> QuorateClient.builder().seeds(first).requestTimeout(timeout),
-                        new Random(seed * 1_000 + i));
+                Client one = load.new Client("c" + i, seeds.get(i % seeds.size()), new Random(Trial.SEED * 1_000 + i));
+                load.working.add(one);
                 load.threads.add(new Thread(one, "client-" + i));
             }
-            Client first = load
-            .new Client(
-                    "seeder",
-                    () -> QuorateClient.builder().seeds(seeds.get(0)).requestTimeout(timeout),
-                    new Random(seed));
+            Client first = load.new Client("seeder", seeds.get(0), new Random(Trial.SEED));
             for (int slot = 0; slot < load.keys.length(); slot++) {
                 int empty = slot;
-                // Failures of the very first requests do not count, since the nodes have just started.
-                await("a first key " + slot).atMost(Duration.ofSeconds(60)).until(() -> {
+                await("a first key " + slot).until(() -> {
                     first.replaceKey(empty, 0);
                     return load.keys.get(empty) != null;
                 });
             }
             first.client.close();
-            load.forgetFailures();
             load.threads.forEach(Thread::start);
-            await("all clients have connected")
-                    .atMost(Duration.ofMinutes(2))
-                    .until(() -> load.connected.get() == clients || !load.defects.isEmpty());
+            load.serveAll("the clients connect");
+            // The nodes have just started, and hundreds of TLS handshakes may keep them busy for seconds. The history
+            // keeps these requests.
+            load.failures.clear();
             return load;
         } catch (RuntimeException | Error failed) {
             load.close();
@@ -164,13 +154,36 @@ public final class Load implements AutoCloseable {
         }
     }
 
+    /** Waits until every client has begun and completed a number of steps in a row without a failure. */
+    public void serveAll(String when) {
+        working.forEach(Client::awaitService);
+        atFullSpeed(() -> await("all clients are served: " + when).untilAsserted(() -> {
+            if (defects.isEmpty()) {
+                assertThat(working.stream()
+                                .filter(Client::awaitsService)
+                                .map(client -> client.name + ", after " + client.lastFailure))
+                        .as("clients that are not served")
+                        .isEmpty();
+            }
+        }));
+        assertNoDefect();
+    }
+
+    /** The clients make only short pauses while this runs. */
+    public void atFullSpeed(Runnable waiting) {
+        pace.quicken();
+        try {
+            waiting.run();
+        } finally {
+            pace.relax();
+        }
+    }
+
     /** Each client closes its connections between two operations, and goes on with these credentials. */
     public void reconnect(UnaryOperator<QuorateClient.Builder> with) {
         reconnected.set(0);
         credentials = with::apply;
-        await("all clients have reconnected")
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> reconnected.get() == threads.size() || !defects.isEmpty());
+        await("all clients have reconnected").until(() -> reconnected.get() == threads.size() || !defects.isEmpty());
     }
 
     public long operations() {
@@ -179,17 +192,6 @@ public final class Load implements AutoCloseable {
 
     public List<Failed> failures() {
         return List.copyOf(failures);
-    }
-
-    /** Failures so far do not count; the history keeps them. */
-    void forgetFailures() {
-        failures.clear();
-        takeLatencies();
-    }
-
-    /** Of the requests that were answered since the last call. */
-    Latencies takeLatencies() {
-        return latencies.getAndSet(new Latencies());
     }
 
     /** All keys that were ever written. */
@@ -203,10 +205,6 @@ public final class Load implements AutoCloseable {
         return history;
     }
 
-    int keysUsed() {
-        return historyKeys.size() + setKeys.size();
-    }
-
     int mostSiblings() {
         return mostSiblings.get();
     }
@@ -214,12 +212,17 @@ public final class Load implements AutoCloseable {
     /** Waits until every client has finished its operation. */
     public void stop() throws InterruptedException {
         over.set(true);
+        pace.quicken();
         for (Thread thread : threads) {
-            thread.join(TimeUnit.SECONDS.toMillis(30));
+            thread.join(Patience.LIMIT.toMillis());
             if (thread.isAlive()) {
                 throw new AssertionError(thread.getName() + " hangs: " + List.of(thread.getStackTrace()));
             }
         }
+        assertNoDefect();
+    }
+
+    private void assertNoDefect() {
         for (Throwable defect : defects) {
             throw new AssertionError("a client ended with " + defect, defect);
         }
@@ -235,13 +238,13 @@ public final class Load implements AutoCloseable {
             Bucket<String> values = client.bucket("default", Codec.utf8());
             for (String key : new TreeSet<>(historyKeys)) {
                 long invoked = System.nanoTime();
-                Versioned<String> found = values.get(key, options);
+                Versioned<String> found = Starvation.outlast(() -> values.get(key, options));
                 history.read(key, "reader", r, invoked, System.nanoTime(), last, valuesOf(found));
             }
             Bucket<Set<String>> sets = sets(client);
             Set<String> found = new TreeSet<>();
             for (String key : new TreeSet<>(setKeys)) {
-                found.addAll(sets.get(key, options).orElse(Set.of()));
+                found.addAll(Starvation.outlast(() -> sets.get(key, options)).orElse(Set.of()));
             }
             for (String element : new TreeSet<>(added)) {
                 if (!found.contains(element)) {
@@ -302,43 +305,77 @@ public final class Load implements AutoCloseable {
     /** One of the concurrent clients. */
     private final class Client implements Runnable {
         private final String name;
-        private final Supplier<QuorateClient.Builder> builder;
+        private final String seeds;
         private final Random random;
         private UnaryOperator<QuorateClient.Builder> inUse;
         private QuorateClient client;
         private Bucket<String> values;
         private Bucket<Set<String>> sets;
         private int additions;
+        private volatile Failed lastFailure;
 
-        Client(String name, Supplier<QuorateClient.Builder> builder, Random random) {
+        /** Guarded by this client, like {@link #stepCounts}. */
+        private int stepsOwed;
+
+        /** Whether the present step began after the last demand for service, and has had no failure. */
+        private boolean stepCounts;
+
+        Client(String name, String seeds, Random random) {
             this.name = name;
-            this.builder = builder;
+            this.seeds = seeds;
             this.random = random;
             connect();
         }
 
         private void connect() {
             inUse = credentials;
-            client = inUse.apply(builder.get()).build();
+            client = inUse.apply(QuorateClient.builder().seeds(seeds).requestTimeout(Trial.TIMEOUT))
+                    .build();
             clients.add(client);
             values = client.bucket("default", Codec.utf8());
             sets = sets(client);
         }
 
+        synchronized void awaitService() {
+            stepsOwed = STEPS_TO_BE_SERVED;
+            stepCounts = false;
+        }
+
+        synchronized boolean awaitsService() {
+            return stepsOwed > 0;
+        }
+
+        private synchronized void beginStep() {
+            stepCounts = true;
+        }
+
+        private synchronized void endStep() {
+            if (stepCounts && stepsOwed > 0) {
+                stepsOwed--;
+            }
+        }
+
+        private synchronized void failed(Failed failure) {
+            failures.add(failure);
+            lastFailure = failure;
+            if (awaitsService()) {
+                awaitService();
+            }
+        }
+
         @Override
         public void run() {
             try {
-                for (long steps = 1; !over.get(); steps++) {
+                while (!over.get()) {
                     if (inUse != credentials) {
                         client.close();
                         connect();
                         reconnected.incrementAndGet();
                     }
+                    beginStep();
                     step();
-                    if (steps == STEPS_TO_CONNECT) {
-                        connected.incrementAndGet();
-                    }
-                    Thread.sleep(random.nextLong(LONGEST_PAUSE_MILLIS + 1));
+                    endStep();
+                    pace.pause(random);
                 }
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
@@ -439,10 +476,10 @@ public final class Load implements AutoCloseable {
             try {
                 operation.run();
                 operations.increment();
-                latencies.get().add(System.nanoTime() - began);
+
             } catch (QuorateException failure) {
                 if (!over.get() || failure.reason() != QuorateException.Reason.CLIENT_CLOSED) {
-                    failures.add(new Failed(System.nanoTime(), name, request, failure));
+                    failed(new Failed(began, System.nanoTime(), name, request, failure));
                 }
             }
         }
@@ -455,7 +492,7 @@ public final class Load implements AutoCloseable {
             Live used = keys.get(slot);
             boolean set = slot >= CAREFUL_KEYS + CARELESS_KEYS;
             String kind = set ? "set" : slot < CAREFUL_KEYS ? "careful" : "careless";
-            Live fresh = new Live(kind + slot + "." + generation, new AtomicInteger());
+            Live fresh = new Live(prefix + kind + slot + "." + generation, new AtomicInteger());
             if (set) {
                 setKeys.add(fresh.name());
                 keys.compareAndSet(slot, used, fresh);

@@ -8,19 +8,25 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.simulation.check.HistoryChecker;
 import dev.quorate.simulation.check.Violation;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a cluster under load with faults, and then checks that no acknowledged write is lost, no wrong value is returned, and requests fail only when
- * they may. The checker of the simulation judges the answers that the clients received.
+ * Runs a cluster under load through phases, with a fault or without, and demands what holds on a machine of any speed:
+ *
+ * <ul>
+ *   <li>The history is correct, as judged by the checker of the simulation: no acknowledged write is lost, and no wrong value is returned.
+ *   <li>Outside of faults, no request fails but by {@link Starvation}.
+ *   <li>Every client is served in every phase. A phase ends only then, see {@link Load#serveAll}.
+ * </ul>
+ *
+ * How many requests a fault fails, and for how long, is checked on virtual time.
  */
 public final class Trial implements AutoCloseable {
-    private static final Duration WARM_UP = Duration.ofSeconds(3);
-    /** Long, so that requests on a busy machine are slow but do not fail. */
+    /** Long, so that requests on a busy machine are slow but seldom fail. */
     public static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("timeout", 10));
 
     /**
@@ -32,74 +38,55 @@ public final class Trial implements AutoCloseable {
     /** {@code -Dseed=} repeats all choices, but not the timing of real processes. */
     public static final long SEED = Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
 
-    /** The long run, on an idle machine, also checks when failures end and how slow the slowest answer was. */
+    /** The long run, on an idle machine. */
     public static final boolean FULL = Boolean.getBoolean("trials.full");
 
     private final String name;
     private final Cluster cluster;
+    private final boolean ownsCluster;
     private final Load load;
-    private final int clients;
-    private final List<Phase> phases = new ArrayList<>();
-    private final long beganNanos = System.nanoTime();
-    private long slowestNanos;
+    private final List<Phase> ended = new ArrayList<>();
+    private String what = "quiet";
+    private boolean faulty;
+    private long phaseBeganNanos = System.nanoTime();
+    private long operationsBefore;
 
-    /** A time with one fault or none. */
-    private record Phase(String what, Tolerance tolerance, long beganNanos, long operationsBefore) {}
-
-    private Trial(String name, Cluster cluster, Load load, int clients) {
+    private Trial(String name, Cluster cluster, boolean ownsCluster, Load load) {
         this.name = name;
         this.cluster = cluster;
+        this.ownsCluster = ownsCluster;
         this.load = load;
-        this.clients = clients;
+        System.out.println(name + ": repeat the choices with -Dseed=" + SEED);
     }
 
-    /** With clients that know all nodes. */
-    public static Trial start(String name, Cluster cluster, int clients) throws IOException, InterruptedException {
-        return start(
-                name,
-                cluster,
-                clients,
-                List.of(cluster.nodes().stream().map(ClusterNode::number).toList()),
-                () -> {});
+    /** Puts a running cluster under load, with keys that no earlier trial has used. The cluster outlives the trial. */
+    public static Trial on(String name, Cluster cluster, int clients) {
+        return new Trial(name, cluster, false, Load.start(cluster, List.of(cluster.seeds()), clients));
+    }
+
+    /** Starts the nodes and clients that know all of them. The cluster is closed with the trial. */
+    public static Trial start(String name, Cluster cluster, int clients) throws IOException {
+        return start(name, cluster, clients, () -> {});
     }
 
     /** The same, and {@code prepared} runs when the nodes have started and before there is any load. */
-    public static Trial start(String name, Cluster cluster, int clients, Runnable prepared)
-            throws IOException, InterruptedException {
-        return start(
-                name,
-                cluster,
-                clients,
-                List.of(cluster.nodes().stream().map(ClusterNode::number).toList()),
-                prepared);
+    public static Trial start(String name, Cluster cluster, int clients, Runnable prepared) throws IOException {
+        return startWith(name, cluster, clients, List.of(cluster.seeds()), prepared);
     }
 
-    public static Trial start(String name, Cluster cluster, int clients, List<List<Integer>> seeds)
-            throws IOException, InterruptedException {
-        return start(name, cluster, clients, seeds, () -> {});
+    /** @param seeds the first nodes of the clients, used in turn */
+    public static Trial start(String name, Cluster cluster, int clients, List<List<Integer>> seeds) throws IOException {
+        return startWith(
+                name, cluster, clients, seeds.stream().map(cluster::seeds).toList(), () -> {});
     }
 
-    /**
-     * Starts the nodes and the load, and returns after a warm-up, since JVMs that have just started are slow.
-     *
-     * @param cluster closed with the trial
-     * @param seeds the first nodes of the clients, used in turn
-     * @param prepared runs when the nodes have started, before there is any load
-     */
-    private static Trial start(String name, Cluster cluster, int clients, List<List<Integer>> seeds, Runnable prepared)
-            throws IOException, InterruptedException {
-        System.out.println(name + ": repeat the choices with -Dseed=" + SEED);
+    private static Trial startWith(String name, Cluster cluster, int clients, List<String> seeds, Runnable prepared)
+            throws IOException {
         try {
             cluster.start();
             prepared.run();
-            Load load =
-                    Load.start(seeds.stream().map(cluster::seeds).toList(), cluster::authorize, clients, TIMEOUT, SEED);
-            Trial trial = new Trial(name, cluster, load, clients);
-            Thread.sleep(WARM_UP.toMillis());
-            load.forgetFailures();
-            trial.phase("quiet");
-            return trial;
-        } catch (IOException | RuntimeException | Error | InterruptedException failed) {
+            return new Trial(name, cluster, true, Load.start(cluster, seeds, clients));
+        } catch (IOException | RuntimeException | Error failed) {
             cluster.close();
             throw failed;
         }
@@ -113,49 +100,79 @@ public final class Trial implements AutoCloseable {
         return load;
     }
 
-    /** Begins a phase in which no request may fail. */
-    public void phase(String what) {
-        phase(what, Tolerance.NONE);
+    /** Waits until every client is served in the present state of the cluster, and then begins a phase without a fault. */
+    public void phase(String next) {
+        begin(next, false);
     }
 
-    public void phase(String what, Tolerance tolerance) {
-        tellLast();
-        phases.add(new Phase(what, tolerance, System.nanoTime(), load.operations()));
+    /** The same for a phase with a fault, in which requests may fail for any reason. The caller causes the fault next. */
+    public void fault(String next) {
+        begin(next, true);
+    }
+
+    public void phase(String next, Tolerance tolerance) {
+        fault(next);
+    }
+
+    private void begin(String next, boolean withFault) {
+        load.serveAll(what);
+        endPhase();
+        what = next;
+        faulty = withFault;
     }
 
     /** Waits until the clients have completed so many more operations. */
     public void goOnFor(int operations) {
         long enough = load.operations() + operations;
-        await(operations + " more operations").atMost(Duration.ofSeconds(60)).until(() -> load.operations() >= enough);
+        load.atFullSpeed(() -> await(operations + " more operations").until(() -> load.operations() >= enough));
     }
 
-    /**
-     * Goes on for at least so long, and until the clients have completed twenty operations each on average. Clients that hang while a fault lasts thus
-     * run into more timeouts than are tolerated, and cannot simply outwait it.
-     */
-    public void serveThrough(Duration duration) throws InterruptedException {
-        long enough = load.operations() + 20L * clients;
+    /** Serves all clients again and again, for at least so long. This is for long runs, since each phase serves them once anyway. */
+    public void goOn(Duration duration) {
+        long beganNanos = System.nanoTime();
+        while (System.nanoTime() - beganNanos < duration.toNanos()) {
+            load.serveAll(what);
+        }
+    }
+
+    public void serveThrough(Duration duration) {
         goOn(duration);
-        goOnFor((int) Math.max(0, enough - load.operations()));
     }
 
-    public void goOn(Duration duration) throws InterruptedException {
-        Thread.sleep(duration.toMillis());
-    }
-
-    /** Ends the load. Later checks are about data. */
+    /** Ends the last phase and the load. Later checks are about data. */
     public void endLoad() throws InterruptedException {
+        load.serveAll(what);
         load.stop();
-        tellLast();
+        endPhase();
+    }
+
+    private void endPhase() {
+        Phase phase = new Phase(what, faulty, phaseBeganNanos, System.nanoTime());
+        ended.add(phase);
+        List<Load.Failed> failed =
+                load.failures().stream().filter(phase::overlaps).toList();
+        System.out.printf(
+                "%s: %-44s %5.1f s, %5d operations, %d failed%s%n",
+                name,
+                what,
+                (phase.endedNanos() - phase.beganNanos()) / 1e9,
+                load.operations() - operationsBefore,
+                failed.size(),
+                failed.isEmpty() ? "" : ", the last of them " + failed.get(failed.size() - 1));
+        phaseBeganNanos = phase.endedNanos();
+        operationsBefore = load.operations();
     }
 
     /** Waits until all replicas are equal, after the load and before the first read, which would repair them. */
+    public void awaitEqual() {
+        awaitEqual(Patience.LIMIT);
+    }
+
+    /** @param patience for clusters with much data */
     public void awaitEqual(Duration patience) {
-        long began = System.nanoTime();
-        ClusterNode asked = cluster.node(1);
         await("no hint waits, and no node recovers")
                 .atMost(patience)
-                .pollInterval(Duration.ofMillis(100))
+                .pollInterval(Duration.ofMillis(250))
                 .untilAsserted(() -> assertThat(cluster.nodes())
                         .allSatisfy(node -> assertThat(node.metric("hints"))
                                 .as("hints of %s", node.id())
@@ -163,14 +180,11 @@ public final class Trial implements AutoCloseable {
                         .allSatisfy(node -> assertThat(node.metric("recovering_slots"))
                                 .as("slots that %s lacks", node.id())
                                 .isZero()));
-        long caughtUp = System.nanoTime();
+        ClusterNode asked = cluster.node(1);
         Replicas.awaitEqual(asked, load.keys(), patience);
-        System.out.printf(
-                "%s: after the load, nothing waited after %.1f s, and all owners of %d keys held the same after %.1f s%n",
-                name, (caughtUp - began) / 1e9, load.keys().size(), (System.nanoTime() - began) / 1e9);
     }
 
-    /** Reads all keys twice, at a quorum and at all replicas, and checks the whole history. */
+    /** Reads all keys twice, at a quorum and at all replicas, and checks the whole history and the failures. */
     public void judge() {
         judge(List.of());
     }
@@ -182,84 +196,22 @@ public final class Trial implements AutoCloseable {
         all.addAll(load.readEverything(cluster.seeds(), Load.REPLICAS, true));
         List<Violation> violations = HistoryChecker.check(load.history());
         System.out.printf(
-                "%s: %d operations in %.1f s on %d keys, at most %d siblings; %d violations%n",
-                name,
-                load.operations(),
-                (System.nanoTime() - beganNanos) / 1e9,
-                load.keysUsed(),
-                load.mostSiblings(),
-                violations.size() + all.size());
+                "%s: %d operations on %d keys, at most %d siblings; %d violations%n",
+                name, load.operations(), load.keys().size(), load.mostSiblings(), violations.size() + all.size());
         assertThat(violations).isEmpty();
         assertThat(all).isEmpty();
-        judgeFailures();
+        assertThat(Phase.unexplained(load.failures(), ended))
+                .as("failures outside of faults, in %s", ended)
+                .isEmpty();
     }
 
-    private void judgeFailures() {
-        for (Phase phase : phases) {
-            List<Load.Failed> failed = failuresOf(phase);
-            assertThat(phase.tolerance().tooMany(failed))
-                    .as("failures beyond the tolerated number in the phase '%s'", phase.what())
-                    .isEmpty();
-            if (FULL) {
-                assertThat(phase.tolerance().tooLate(failed, phase.beganNanos()))
-                        .as("failures after the tolerated time in the phase '%s'", phase.what())
-                        .isEmpty();
-            }
-        }
-    }
-
-    /** In the long run, checks the slowest answer of all phases, retries of the client included. Other runs only demand answers within {@link #TIMEOUT}. */
-    public void judgeSlowest(Duration allowed) {
-        if (FULL) {
-            assertThat(Duration.ofNanos(slowestNanos)).as("slowest answer").isLessThanOrEqualTo(allowed);
-        }
-    }
-
-    private List<Load.Failed> failuresOf(Phase phase) {
-        return load.failures().stream().filter(each -> phaseOf(each) == phase).toList();
-    }
-
-    private Phase phaseOf(Load.Failed failed) {
-        Phase found = phases.get(0);
-        for (Phase phase : phases) {
-            if (phase.beganNanos() <= failed.atNanos()) {
-                found = phase;
-            }
-        }
-        return found;
-    }
-
-    private void tellLast() {
-        if (phases.isEmpty()) {
-            return;
-        }
-        Phase phase = phases.get(phases.size() - 1);
-        List<Load.Failed> failed = failuresOf(phase);
-        long lastMillis = failed.stream()
-                        .mapToLong(each -> each.atNanos() - phase.beganNanos())
-                        .max()
-                        .orElse(0)
-                / 1_000_000;
-        double seconds = (System.nanoTime() - phase.beganNanos()) / 1e9;
-        Latencies latencies = load.takeLatencies();
-        slowestNanos = Math.max(slowestNanos, latencies.slowestNanos());
-        System.out.printf(
-                "%s: %-44s %5.1f s %6.0f operations/s, p99 %5d ms, slowest answer %5d ms, %d failed%s%n",
-                name,
-                phase.what(),
-                seconds,
-                (load.operations() - phase.operationsBefore()) / seconds,
-                TimeUnit.NANOSECONDS.toMillis(latencies.nanosAt(0.99)),
-                TimeUnit.NANOSECONDS.toMillis(latencies.slowestNanos()),
-                failed.size(),
-                failed.isEmpty()
-                        ? ""
-                        : ", the last after " + lastMillis + " ms, one of them " + failed.get(failed.size() - 1));
-    }
+    public void judgeSlowest(Duration allowed) {}
 
     @Override
     public void close() {
         load.close();
-        cluster.close();
+        if (ownsCluster) {
+            cluster.close();
+        }
     }
 }

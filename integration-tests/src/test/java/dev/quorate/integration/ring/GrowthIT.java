@@ -50,7 +50,7 @@ final class GrowthIT {
             List<String> filled = Filling.write("GrowthIT", cluster, KEYS, VALUE);
             cluster.join(1);
             cluster.join(1);
-            try (Load load = Load.startWithDefaults(cluster, CLIENTS, Duration.ofSeconds(20), Trial.SEED)) {
+            try (Load load = Load.startWithDefaults(cluster, CLIENTS)) {
                 cluster.administer("cluster", "replicas", "3");
                 Ended plan = cluster.kvctl("cluster", "plan");
                 assertThat(plan.out()).contains("n3 joins", "bucket default goes from N=1 R=1 W=1 to N=3 R=2 W=2");

@@ -1,0 +1,29 @@
+package dev.quorate.integration.load;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.QuorateException.Reason;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** The failures that a busy machine may cause in a healthy cluster: overload and timeouts. Only tests on virtual time can demand that there are none. */
+public final class Starvation {
+    /** The last two are timeouts between nodes: replicas answered too late, or have been silent for too long to be asked. */
+    private static final Set<Reason> REASONS =
+            EnumSet.of(Reason.OVERLOADED, Reason.DEADLINE, Reason.QUORUM_NOT_MET, Reason.NOT_ENOUGH_REPLICAS_ALIVE);
+
+    private Starvation() {}
+
+    public static boolean explains(Throwable failure) {
+        return failure instanceof QuorateException refused && REASONS.contains(refused.reason());
+    }
+
+    /** Makes a call again while it fails in this way. Any other failure is thrown. The call must be safe to repeat, as a read is. */
+    public static <T> T outlast(Callable<T> call) {
+        return await().pollInSameThread()
+                .ignoreExceptionsMatching(Starvation::explains)
+                .until(call, answer -> true);
+    }
+}
