@@ -16,5 +16,6 @@
     <module>core</module>
     <module>simulation</module>
     <module>server</module>
+    <module>tests</module>
   </modules>
 </project>

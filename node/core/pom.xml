@@ -11,20 +11,18 @@
   <artifactId>quorate-core</artifactId>
   <name>Quorate core</name>
 
-  <properties>
-    <!-- These tests share neither ports nor files, and each uses one core. -->
-    <forkCount>2</forkCount>
-    <test.tuning>${test.throughput}</test.tuning>
-  </properties>
-
   <dependencies>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <!-- src/test holds only fixtures for other modules. The tests of this module are in node/tests. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -39,14 +37,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- .ci/background runs these tests. -->
-    <profile>
-      <id>foreground</id>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -10,28 +10,27 @@
   </parent>
   <artifactId>quorate-simulation</artifactId>
   <name>Quorate simulation</name>
-  <properties>
-    <!-- These tests share neither ports nor files, and each uses one core. -->
-    <forkCount>2</forkCount>
-    <test.tuning>${test.throughput}</test.tuning>
-  </properties>
 
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <!-- src/test holds only fixtures for other modules. The tests of this module are in node/tests. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The clusters on which the server tests its services. -->
+          <!-- The clusters that node/tests and the tests of the server run step by step. -->
           <execution>
             <goals><goal>test-jar</goal></goals>
             <!-- Maven resolves this jar for other modules even in a build that compiles no tests. It may be empty then. -->
@@ -41,14 +40,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- .ci/background runs these tests. -->
-    <profile>
-      <id>foreground</id>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 record EditFile(Path source, List<String> imports, List<String> members, List<Edit> edits) {
     static final String FOLDER = "src/test/mistakes";
 
-    /** Tests run in the folder of their module, and may edit its classes. Those beside core may also edit core. */
-    private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"));
+    /** Tests run in the folder of their module, and may edit its classes. Those in {@code node} may also edit core and the simulation. */
+    private static final List<Path> SOURCES =
+            List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../simulation/src/main/java"));
 
     static List<EditFile> ofThisModule() {
         List<Path> sources = SOURCES.stream()

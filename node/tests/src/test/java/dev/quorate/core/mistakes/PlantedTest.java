@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Also checks the edits of core's own tests. */
-class PlantedTest extends EditsContractTest {
+class PlantedTest {
     private static final String MISTAKE = "F1_SEEDS_BREAK_PROMISES";
 
     private int setUps;

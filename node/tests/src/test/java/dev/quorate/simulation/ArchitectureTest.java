@@ -1,23 +1,21 @@
 package dev.quorate.simulation;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.importer.ImportOption.Predefined.DO_NOT_INCLUDE_TESTS;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.core.DeterminismTraps;
+import dev.quorate.core.ShippedClasses;
 import dev.quorate.simulation.check.History;
 import dev.quorate.simulation.check.HistoryChecker;
 import org.junit.jupiter.api.Test;
 
 /** A run may depend only on its seed. Only the command that runs many seeds uses real time and threads. */
 class ArchitectureTest {
-    private static final JavaClasses CLASSES =
-            new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages("dev.quorate.simulation");
+    private static final JavaClasses CLASSES = ShippedClasses.beside(Simulation.class);
 
     @Test
     void eachPackageUsesOnlyThoseBelowIt() {

@@ -39,7 +39,7 @@ class SeedsTest {
         assertThatThrownBy(() -> forEachSeed(1_000, seed -> assertThat(seed).isLessThan(7)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("seed 7, ")
-                .hasMessageContaining("-pl node/core ")
+                .hasMessageContaining("-pl node/tests ")
                 .hasMessageContaining("-Dtest=SeedsTest#")
                 .hasMessageContaining("-Dseed=7");
     }

@@ -1,0 +1,24 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.quorate</groupId>
+    <artifactId>quorate-node</artifactId>
+    <version>1.1.0</version>
+  </parent>
+  <artifactId>quorate-node-tests</artifactId>
+  <name>Quorate tests on virtual time</name>
+  <description>The tests of core and of the simulation. No module depends on this one, so none waits for them.</description>
+
+  <dependencies>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>
