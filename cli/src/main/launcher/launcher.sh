@@ -10,9 +10,11 @@ tools_jars="$home/benchmarks/target"
 server_jars="$home/node/server/target"
 options_folder="$home/node/server/src/main/conf"
 launcher_sources="pom.xml proto/kv/pom.xml proto/peer/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
-    node/simulation/pom.xml node/simulation/src/main node/server/pom.xml node/server/src/main/java
-    node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main cli/pom.xml cli/src/main/java
-    certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main redis/pom.xml redis/src/main"
+    node/server/pom.xml node/server/src/main/java node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main
+    cli/pom.xml cli/src/main/java certificates/pom.xml certificates/src/main redis/pom.xml redis/src/main"
+# Of kvctl bench and kvctl sim, which are built only if the launcher sets with_tools.
+tools_sources="node/simulation/pom.xml node/simulation/src/main benchmarks/pom.xml benchmarks/src/main"
+with_tools=
 # The caller may have variables of these names.
 unpacked=
 waited=
@@ -97,44 +99,46 @@ find_java() {
 
 # Exit code 0 if nothing is built, or a source has changed since.
 build_is_old() {
-    [ -f "$launcher_state/built" ] && [ -f "$tools_jars/kvctl-tools.classpath" ] || return 0
+    [ -f "$launcher_state/built" ] || return 0
+    [ -z "$with_tools" ] || [ -f "$tools_jars/kvctl-tools.classpath" ] || return 0
     class_path kvnode && class_path kvctl || return 0
     # Unquoted on purpose: a list of names without spaces, below $home.
-    [ -n "$(CDPATH= cd -- "$home" && exec find $launcher_sources -newer "$launcher_state/built" -print 2>/dev/null)" ]
+    [ -n "$(CDPATH= cd -- "$home" && exec find $launcher_sources ${with_tools:+$tools_sources} -newer "$launcher_state/built" -print 2>/dev/null)" ]
 }
 
-# Two launchers must not build into the same folders at once. Exit code 1 if nothing can be written there, as in the checkout of another user, or if another
-# process has the lock and $1 is "try"; else this waits for it.
-take_build_lock() {
+# Takes the lock named $1, so that two launchers do not write the same files at once. Exit code 1 if nothing can be written there, as in the checkout of
+# another user, or if another process has the lock and $2 is "try"; else this waits for it.
+take_lock() {
+    lock=$launcher_state/$1
     mkdir -p "$launcher_state" 2>/dev/null || return 1
     nameless=0
-    until mkdir "$launcher_state/lock" 2>/dev/null; do
+    until mkdir "$lock" 2>/dev/null; do
         { mkdir "$launcher_state/try.$$" && rmdir "$launcher_state/try.$$"; } 2>/dev/null || return 1
-        holder=$(cat "$launcher_state/lock/pid" 2>/dev/null) || holder=
+        holder=$(cat "$lock/pid" 2>/dev/null) || holder=
         # A process that ended before it wrote its id does not hold the lock any more.
         [ -n "$holder" ] && nameless=0 || nameless=$((nameless + 1))
         # Another user's process cannot be signalled, but exists.
         # Nor does this one, if it has the id that an ended process had in another run of a container.
         if [ "$nameless" -gt 5 ] || [ "$holder" = $$ ] || { [ -n "$holder" ] && ! kill -0 "$holder" 2>/dev/null && [ ! -d "/proc/$holder" ]; }; then
             # It may be root's, after a sudo that was killed.
-            rm -rf "$launcher_state/lock" 2>/dev/null || return 1
-        elif [ -n "$holder" ] && [ "${1-}" = try ]; then
+            rm -rf "$lock" 2>/dev/null || return 1
+        elif [ -n "$holder" ] && [ "${2-}" = try ]; then
             return 1
         else
             [ -z "$holder" ] || [ -n "${waited-}" ] ||
-                echo "$program: waiting for process $holder, which has $launcher_state/lock" >&2
+                echo "$program: waiting for process $holder, which has $lock" >&2
             waited=${holder:-${waited-}}
             sleep 1
         fi
     done
-    echo $$ >"$launcher_state/lock/pid"
-    trap 'rm -rf "$launcher_state/lock"' EXIT
+    echo $$ >"$lock/pid"
+    trap 'rm -rf "$lock"' EXIT
     trap 'exit 130' INT
     trap 'exit 143' TERM
 }
 
-release_build_lock() {
-    rm -rf "$launcher_state/lock"
+release_lock() {
+    rm -rf "$lock"
     trap - EXIT INT TERM
 }
 
@@ -156,7 +160,8 @@ run_maven() {
     log="$launcher_state/build.log"
     # The exit code of a pipeline is that of its last command, so a file says whether Maven succeeded.
     rm -f "$launcher_state/succeeded" "$log"
-    (CDPATH= cd -- "$home" && JAVA_HOME=$java_home ./mvnw -B -Plauncher -pl benchmarks,node/server -am package &&
+    (CDPATH= cd -- "$home" && JAVA_HOME=$java_home ./mvnw -B -T1C -Plauncher -Dmaven.test.skip -Dorg.slf4j.simpleLogger.log.org.apache.maven.cli.event=info \
+        -pl "cli,node/server${with_tools:+,benchmarks}" -am package &&
         : >"$launcher_state/succeeded") </dev/null 2>&1 | tee "$log" | show_modules >&2
     if ! rm "$launcher_state/succeeded" 2>/dev/null; then
         # Maven repeats the errors at the end, before its general advice. The wrapper and the JVM have no such summary.
@@ -166,25 +171,28 @@ run_maven() {
 }
 
 build() {
-    take_build_lock || die "$home has to be built, and nothing can be written there" \
+    take_lock lock || die "$home has to be built, and nothing can be written there" \
         "let its owner run ./mvnw -DskipTests package; KVCTL_BUILD=never and KVNODE_BUILD=never use what is built"
     if build_is_old; then
-        if [ -f "$launcher_state/built" ]; then
-            echo "$program: building (sources changed)..." >&2
+        if [ ! -f "$launcher_state/built" ]; then
+            echo "$program: building (first use, takes about a minute)..." >&2
+        elif [ -n "$with_tools" ] && [ ! -f "$tools_jars/kvctl-tools.classpath" ]; then
+            echo "$program: building (adds the commands bench and sim)..." >&2
         else
-            echo "$program: building (first use, takes a minute or two)..." >&2
+            echo "$program: building (sources changed)..." >&2
         fi
         [ -z "$java_home" ] || [ -x "$java_home/bin/javac" ] || die "$java_home has no compiler" \
             "install a JDK (not only a runtime) of at least 17, or point JAVA_HOME at one"
         # Removed, not overwritten: running nodes keep the files that they have open.
         rm -f "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar "$home"/proto/*/target/quorate-*.jar
+        rm -f "$tools_jars/kvctl-tools.classpath"
         # From before the build: a source that is saved while it runs is newer.
         : >"$launcher_state/building"
         run_maven
         rm -f "$launcher_state"/*.jsa "$launcher_state"/*.jsa.classpath "$launcher_state"/*.off
         mv "$launcher_state/building" "$launcher_state/built"
     fi
-    release_build_lock
+    release_lock
 }
 
 # Sets classpath to the jar $1 and those that the build listed in $2, and newest to the one that changed last. Exit code 1 if a jar is missing, with its name
@@ -265,35 +273,57 @@ find_archive() {
 archive_is_missing() {
     class_path "$1" && [ -z "$archive" ] || return 1
     off="$launcher_state/$1-$java_identity.off"
-    [ ! -f "$off" ] || [ "$newest" -nt "$off" ]
+    [ ! -f "$off" ] || [ "$newest" -nt "$off" ] || may_try_again "$off"
 }
 
-# If another command is making them, this one starts without.
+# $1 the file that a failed attempt has left. At its low priority, an attempt can fail only because the machine was busy.
+may_try_again() {
+    [ -n "$(find "$1" -mmin +60 2>/dev/null)" ]
+}
+
+# A checkout needs new class archives after every change, and they take longer to make than most commands run. So this command starts without, and leaves
+# them to a detached process at the lowest priority. That process keeps none of the caller's streams open, and has a lock of its own: no build waits for it.
+provide_archives() {
+    [ -w "$launcher_state" ] || return 0
+    job='home=$1 program=$2; . "$home/cli/src/main/launcher/launcher.sh"; find_java; make_archives "$3"'
+    (
+        trap '' HUP
+        cd "$launcher_state" && JAVA_HOME=$java_home nice -n 19 sh -euc "$job" quorate-class-archives "$home" "$program" $$ &
+    ) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+}
+
+# Does nothing if another process is making them. $1, if given, is the id of a process that has the machine to itself until it ends, for at most 30 seconds.
 make_archives() {
-    take_build_lock try || return 0
+    take_lock archives.lock try || return 0
+    seconds=0
+    while [ -n "${1-}" ] && [ "$seconds" -lt 30 ] && kill -0 "$1" 2>/dev/null; do
+        seconds=$((seconds + 1))
+        sleep 1
+    done
     if archive_is_missing "$program"; then
         echo "$program: preparing a faster start (once for this JDK)..." >&2
         ! archive_is_missing kvctl || make_archive kvctl
         ! archive_is_missing kvnode || make_archive kvnode
     fi
-    release_build_lock
+    release_lock
 }
 
 # A failure costs speed and nothing else. It leaves a file, so that not every command tries again.
 make_archive() {
     target="$launcher_state/$1-$java_identity"
+    # The archive gets the time of its newest jar. So it is outdated if a build replaces the jars while it is made, whatever the clock says.
+    touch -r "$newest" "$target.jars"
     if (record "$1" "$target.recording") >"$target.log" 2>&1 && [ -s "$target.recording" ]; then
-        # The clock may be behind the one that dated the jars.
-        [ ! "$newest" -nt "$target.recording" ] || touch -r "$newest" "$target.recording"
+        touch -r "$target.jars" "$target.recording"
         chmod a+r "$target.recording"
         rm -f "$target.jsa"
         printf '%s\n' "$classpath" >"$target.jsa.classpath"
         mv "$target.recording" "$target.jsa"
-    else
-        rm -f "$target.recording"
+    elif class_path "$1" && [ ! "$newest" -nt "$target.jars" ]; then
         : >"$target.off"
         echo "$program: $1 starts slower, because its class archive could not be made: see $target.log" >&2
     fi
+    rm -f "$target.recording" "$target.jars"
 }
 
 # Makes the class archive $2 for $1 (kvctl or kvnode), from a list of the classes that the program loads at work. With -XX:ArchiveClassesAtExit, Java 17
@@ -303,6 +333,8 @@ record() {
     for variable in $(env | sed -n 's/^\(QUORATE_[A-Za-z0-9_]*\)=.*/\1/p'); do
         unset "$variable"
     done
+    # A collector that these name would contradict the ones below.
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     if [ "$1" = kvctl ]; then
         kvctl_flags
         recording=dev.quorate.cli.ArchiveRecording
@@ -310,7 +342,9 @@ record() {
         kvnode_flags
         recording=dev.quorate.server.app.ArchiveRecording
     fi
-    sample=$(mktemp -d "${TMPDIR:-/tmp}/$1-archive.XXXXXX") || return 1
+    # Not in the caller's temporary folder, which may be removed when the command has ended.
+    sample=$2.sample
+    rm -rf "$sample" && mkdir -m 700 "$sample" || return 1
     trap 'rm -rf "$sample"' EXIT
     trap 'exit 130' INT
     trap 'exit 143' TERM
@@ -571,7 +605,6 @@ prepare() {
     fi
     class_path "$program" || die "nothing is built in $home: there is no $entry" "./mvnw -DskipTests package"
     if [ "$1" != never ] && [ -z "$archive" ] && archive_is_missing "$program"; then
-        make_archives
-        class_path "$program"
+        provide_archives
     fi
 }

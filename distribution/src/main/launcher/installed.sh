@@ -13,6 +13,16 @@ build_is_old() {
     return 1
 }
 
+# A package makes its class archives once, and the command waits for them: an installation or the build of an image ends with its command.
+provide_archives() {
+    make_archives
+    class_path "$program"
+}
+
+may_try_again() {
+    return 1
+}
+
 # Users keep class archives in their cache folder, below the path of the package. Archives are code: none is taken from the folder of another user, whose HOME
 # sudo may have kept. Without a folder of their own, as for a service without a home, programs start without an archive.
 cache="${XDG_CACHE_HOME:-${HOME-}/.cache}"

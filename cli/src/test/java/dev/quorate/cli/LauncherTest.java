@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,15 +27,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-    @TempDir
-    Path folder;
+    private Path folder;
+
+    /** The launchers resolve symbolic links, and on macOS the temporary folder lies behind one. */
+    @BeforeEach
+    void resolveFolder(@TempDir Path temporary) throws IOException {
+        folder = temporary.toRealPath();
+    }
 
     private record Result(int exitCode, String output) {}
 
     private static Result sh(Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.matches("KV(CTL|NODE)_.*"));
+        builder.environment().keySet().removeIf(name -> name.matches("KV(CTL|NODE)_.*|.*JAVA_(TOOL_)?OPTIONS"));
         builder.environment().putAll(environment);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -405,7 +411,7 @@ class LauncherTest {
     @Test
     void aCommandDoesNotWaitForTheArchiveThatAnotherOneMakes() throws Exception {
         Path command = installed();
-        Path lock = Files.createDirectories(Path.of(folder + "/.cache/quorate" + command.getParent(), "lock"));
+        Path lock = Files.createDirectories(Path.of(folder + "/.cache/quorate" + command.getParent(), "archives.lock"));
         Files.writeString(lock.resolve("pid"), ProcessHandle.current().pid() + "\n");
         Result result = run(command);
         assertThat(result.exitCode()).isZero();
@@ -465,7 +471,7 @@ class LauncherTest {
     void aCheckoutThatCannotBeWrittenKeepsNobodyWaiting() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
         for (String state : new String[] {"/proc/self", file + "/launcher"}) {
-            String lock = "launcher_state=" + state + "; take_build_lock || echo none";
+            String lock = "launcher_state=" + state + "; take_lock lock || echo none";
             assertThat(launcher(ROOT, Map.of(), lock)).isEqualTo(new Result(0, "none\n"));
             Result build = launcher(ROOT, Map.of(), "launcher_state=" + state + "; build");
             assertThat(build.exitCode()).isEqualTo(1);
@@ -478,7 +484,7 @@ class LauncherTest {
     void aLockThatCannotBeRemovedKeepsNobodyWaiting() throws Exception {
         Files.writeString(Files.createDirectory(folder.resolve("lock")).resolve("pid"), "999999999\n");
         String refusing = "rm() { [ -z \"${asked-}\" ] || { echo again; exit 1; }; asked=1; return 1; }; ";
-        assertThat(launcher(ROOT, Map.of(), refusing + "launcher_state='" + folder + "'; take_build_lock || echo none"))
+        assertThat(launcher(ROOT, Map.of(), refusing + "launcher_state='" + folder + "'; take_lock lock || echo none"))
                 .isEqualTo(new Result(0, "none\n"));
     }
 
