@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class FreePorts {
 
     private static final int STEP = 10;
     private static final int END_EXCLUSIVE = 32_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 1000;
 
     private FreePorts() {}
 
@@ -87,9 +89,24 @@ final class FreePorts {
         return found;
     }
 
+    /** On macOS, a server may bind the loopback address beside one that has the same port on all addresses, and would take its clients. */
     static boolean free(int port) {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        return canBind(address) && !isAnswered(address);
+    }
+
+    static boolean isAnswered(InetSocketAddress address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address, CONNECT_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    private static boolean canBind(InetSocketAddress address) {
         try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            socket.bind(address);
             return true;
         } catch (IOException e) {
             return false;
