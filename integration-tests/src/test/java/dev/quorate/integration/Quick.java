@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** For the few integration tests of a plain {@code ./mvnw verify}. They need only a JDK, and no root. The others run with {@code -Pfull}, unless they are {@link Extended}. */
+/** For the few integration tests of a plain {@code ./mvnw verify}. They need only a JDK, and no root. The others run with {@code -Pfull}. */
 @Tag("quick")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

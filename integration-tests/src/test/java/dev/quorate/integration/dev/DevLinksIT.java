@@ -3,92 +3,84 @@ package dev.quorate.integration.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.process.DevPorts;
-import dev.quorate.integration.process.Programs;
-import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kvctl dev up --clusters}, with the launchers and jars of this build. */
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
+/** {@code kvctl dev up --clusters}. */
 @ExtendWith(DevPorts.class)
-@Extended
 final class DevLinksIT {
     @TempDir
     private Path folder;
 
-    private Ended kvctl(String line) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("repository"), "kvctl").toString()));
-        command.addAll(List.of(line.split(" ")));
-        return Programs.run(command, Map.of("KVCTL_BUILD", "never"), folder, Duration.ofMinutes(2));
-    }
+    private DevFolder project;
 
-    private String succeeds(String line) throws IOException, InterruptedException {
-        Ended ended = kvctl(line);
-        assertThat(ended.exitCode()).as("%s", ended).isZero();
-        return ended.said();
+    @BeforeEach
+    void createProject() throws IOException {
+        project = DevFolder.create(folder);
     }
 
     @AfterEach
-    void nothingIsLeftRunning() throws Exception {
-        kvctl("dev down --wipe");
+    void nothingIsLeftRunning() {
+        project.close();
     }
 
     @Test
     void secureClustersTakeOnlyTheirTokenAndAreLinkedOverTls() throws Exception {
-        assertThat(succeeds("dev up --secure --clusters east,west --nodes 1")).contains("qt_", "linked: east, west");
-        String asUser = "--cluster east --ca .quorate/dev/ca.crt --token-file .quorate/dev/east/token ";
+        assertThat(project.succeeds("dev up --secure --clusters east,west --nodes 1")
+                        .said())
+                .contains("qt_", "linked: east, west");
+        String anonymous = "--cluster east --ca " + project.cluster().resolve("ca.crt") + " ";
+        String asUser = anonymous + "--token-file " + project.cluster().resolve("east/token") + " ";
 
-        succeeds(asUser + "put alice book");
-        assertThat(kvctl(asUser + "cluster status").exitCode()).as("no admin").isEqualTo(7);
-        assertThat(kvctl("--cluster east --ca .quorate/dev/ca.crt get alice").exitCode())
+        project.succeeds(asUser + "put alice book");
+        assertThat(project.kvctl(asUser + "cluster status").exitCode())
+                .as("no admin")
+                .isEqualTo(7);
+        assertThat(project.kvctl(anonymous + "get alice").exitCode())
                 .as("no token")
                 .isEqualTo(7);
-        succeeds("link wait --cluster east --for 90s");
-        assertThat(succeeds("get alice --cluster west")).contains("book");
+        project.succeeds("link wait --cluster east --for " + DevFolder.PATIENCE);
+        assertThat(project.succeeds("get alice --cluster west").said()).contains("book");
 
-        succeeds("dev down --wipe");
-        assertThat(folder.resolve(".quorate/dev")).doesNotExist();
+        project.succeeds("dev down --wipe");
+        assertThat(project.cluster()).doesNotExist();
     }
 
     @Test
     void clustersAreCutApartHealedAndFoundedAnew() throws Exception {
-        assertThat(succeeds("dev up --clusters east,west --nodes 1 --bucket carts"))
+        assertThat(project.succeeds("dev up --clusters east,west --nodes 1 --bucket carts")
+                        .said())
                 .contains("linked: east, west");
-        assertThat(succeeds("dev partition east west")).contains("east->west cut", "west->east cut");
-        succeeds("put alice book --bucket carts --cluster east");
-        succeeds("--cluster west put alice lamp --bucket carts");
-        assertThat(succeeds("dev status")).contains("cluster east", "cluster west", "east->west cut");
-        succeeds("dev heal");
-        assertThat(succeeds("get alice --bucket carts --cluster east")).contains("book", "lamp");
+        assertThat(project.succeeds("dev partition east west").said()).contains("east->west cut", "west->east cut");
+        project.succeeds("put alice book --bucket carts --cluster east");
+        project.succeeds("--cluster west put alice lamp --bucket carts");
+        assertThat(project.succeeds("dev status").said()).contains("cluster east", "cluster west", "east->west cut");
+        project.succeeds("dev heal");
+        assertThat(project.succeeds("get alice --bucket carts --cluster east").said())
+                .contains("book", "lamp");
 
-        succeeds("dev down --wipe --cluster west");
-        assertThat(succeeds("dev kill 1 --cluster east")).contains("kvctl dev start 1 --cluster east");
-        String status = succeeds("dev up --nodes 1 -o json");
-        succeeds("link wait --cluster east --for 90s");
-        assertThat(succeeds("get alice --bucket carts --cluster west")).contains("book", "lamp");
+        project.succeeds("dev down --wipe --cluster west");
+        assertThat(project.succeeds("dev kill 1 --cluster east").said()).contains("kvctl dev start 1 --cluster east");
+        String status = project.succeeds("dev up --nodes 1 -o json").said();
+        project.succeeds("link wait --cluster east --for " + DevFolder.PATIENCE);
+        assertThat(project.succeeds("get alice --bucket carts --cluster west").said())
+                .contains("book", "lamp");
 
-        succeeds("dev down --wipe");
+        project.succeeds("dev down --wipe");
         assertThat(Pattern.compile("[pP]id\":(\\d+)")
                         .matcher(status)
                         .results()
                         .map(pid -> ProcessIdentity.of(Long.parseLong(pid.group(1)))))
                 .hasSize(3)
                 .allMatch(Optional::isEmpty);
-        assertThat(folder.resolve(".quorate/dev")).doesNotExist();
+        assertThat(project.cluster()).doesNotExist();
     }
 }

@@ -1,34 +1,27 @@
 package dev.quorate.integration.dev;
 
+import static dev.quorate.integration.dev.DevFolder.line;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.cli.terminal.ShellWord;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.sdk.Sdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests and commands of docs/testing-applications.md, each with a node of its own from {@code kvctl dev run}. */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class DevRunPageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -129,7 +122,7 @@ final class DevRunPageIT {
 
         assertThat(ended.exitCode()).as("%s", ended).isEqualTo(137);
         long node = nodeInTheCopy();
-        await().atMost(PATIENCE).until(() -> ProcessIdentity.of(node).isEmpty());
+        await().until(() -> ProcessIdentity.of(node).isEmpty());
     }
 
     private long nodeInTheCopy() throws IOException {
@@ -176,11 +169,6 @@ final class DevRunPageIT {
     }
 
     private void program(String name, String script) throws IOException {
-        Path file = Files.writeString(work.resolve("bin").resolve(name), "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    private static String line(List<String> words) {
-        return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+        DevFolder.program(work.resolve("bin").resolve(name), script);
     }
 }

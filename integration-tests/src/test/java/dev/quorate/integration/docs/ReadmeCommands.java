@@ -49,19 +49,18 @@ public record ReadmeCommands(List<Step> steps) {
         }
     }
 
-    static ReadmeCommands all() throws IOException {
-        return ofFirstBlocks(Integer.MAX_VALUE);
-    }
-
     /** The first block, which leaves a cluster running. */
     public static ReadmeCommands quickStart() throws IOException {
-        return ofFirstBlocks(1);
+        return ofBlocks(0, 1);
     }
 
-    private static ReadmeCommands ofFirstBlocks(int count) throws IOException {
+    static ReadmeCommands ofBlocks(int first, int endExclusive) throws IOException {
         List<Step> steps = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(Files.readString(ThisRelease.CHECKOUT.resolve("README.md")));
-        for (int block = 0; block < count && blocks.find(); block++) {
+        for (int block = 0; block < endExclusive && blocks.find(); block++) {
+            if (block < first) {
+                continue;
+            }
             for (String line : blocks.group(1).lines().toList()) {
                 if (line.startsWith(PROMPT)) {
                     steps.add(new Step(line.substring(PROMPT.length()), new ArrayList<>()));

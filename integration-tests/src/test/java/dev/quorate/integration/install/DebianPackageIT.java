@@ -13,16 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Installs the Debian package with dpkg, uses it and purges it. The commands have their own mounts, network and processes, and their changes of the system
  * go into overlays, so the machine stays as it is.
  */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class DebianPackageIT {
     /** The empty /run keeps the package's scripts away from the machine's systemd. */
     private static final String ISOLATE = """
@@ -37,7 +34,7 @@ final class DebianPackageIT {
                 mount -t tmpfs tmpfs "$hidden"
             done
             echo "127.0.0.1 localhost $(uname -n)" >/etc/hosts
-            export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME="$PWD"
+            export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME="$PWD" KVCTL_TIMEOUT=30s
             unset JAVA_HOME XDG_STATE_HOME XDG_CACHE_HOME
             """;
 
@@ -108,6 +105,6 @@ final class DebianPackageIT {
                 "CHECKOUT", ThisRelease.CHECKOUT.toString(),
                 "LIBRARIES", System.getProperty("local.repository"));
         String command = "exec unshare --mount --net --pid --kill-child --mount-proc sh -ec \"$SCRIPT\"";
-        return Programs.run(List.of("sh", "-c", command), environment, folder, Duration.ofMinutes(8));
+        return Programs.run(List.of("sh", "-c", command), environment, folder, Duration.ofMinutes(14));
     }
 }

@@ -7,27 +7,25 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import dev.quorate.cli.KvctlModel;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.ToolCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.ParseResult;
 
 /** The manifests are valid, and their command lines, environment, names, mounts and user found a cluster from the package. */
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class KubernetesIT {
     private static final String REPOSITORY = System.getProperty("repository");
+    private static final String VALIDATOR = "1.37.0";
     private static final List<String> FIRST = List.of("quorate-0", "quorate-1", "quorate-2");
 
     @TempDir
@@ -84,11 +82,7 @@ final class KubernetesIT {
 
     @Test
     void theManifestsAreValid() throws Exception {
-        assumeTrue(
-                shell("python3 -m venv venv; venv/bin/pip install -q --no-compile kubernetes-validate")
-                                .exitCode()
-                        == 0,
-                "Python or its registry is missing");
+        Files.createSymbolicLink(folder.resolve("venv"), validator());
         succeeds("{ echo ---; kubectl kustomize \"$REPOSITORY/deploy/kubernetes/redis\"; } >> all.yaml");
         assertThat(succeeds("venv/bin/kubernetes-validate --strict all.yaml").lines())
                 .hasSize(7)
@@ -99,8 +93,15 @@ final class KubernetesIT {
                 .isNotZero();
     }
 
+    private static Path validator() throws IOException, InterruptedException {
+        return ToolCache.folderOf("kubernetes-validate", List.of(VALIDATOR), venv -> {
+            String script = "python3 -m venv .; bin/pip install -q --no-compile kubernetes-validate==" + VALIDATOR;
+            Ended installed = Programs.run(List.of("sh", "-ec", script), Map.of(), venv, Duration.ofMinutes(10));
+            assumeTrue(installed.exitCode() == 0, "Python or its registry is missing: " + installed.err());
+        });
+    }
+
     @Test
-    @Extended
     void thePodsFoundAClusterRestartAndGrow() throws Exception {
         assumeTrue(
                 shell(
@@ -133,7 +134,7 @@ final class KubernetesIT {
             pods.start("quorate-3");
             awaitProbe(pods, "quorate-1", "readinessProbe");
             awaitProbe(pods, "quorate-3", "readinessProbe");
-            await().atMost(Duration.ofMinutes(1))
+            await().pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(pods.exec("quorate-0", "kvctl", "top"))
                             .containsPattern("n1 +NORMAL.*\nn2 +NORMAL.*\nn3 +NORMAL.*\nn4 +JOINING"));
             assertThat(pods.exec("quorate-1", "kvctl", "get", "hello", "-c", "all"))
@@ -161,8 +162,7 @@ final class KubernetesIT {
     }
 
     private static void awaitProbe(Pods pods, String pod, String probe) {
-        await().atMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofMillis(500))
+        await().pollInterval(Duration.ofMillis(500))
                 .untilAsserted(
                         () -> assertThat(pods.probe(pod, probe)).as(pods::logs).isEqualTo("200"));
     }

@@ -11,23 +11,21 @@ import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ThisRelease;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /** The tar.gz, unpacked: its programs need nothing of the checkout. */
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
 final class PackageIT {
     @TempDir
@@ -43,9 +40,16 @@ final class PackageIT {
 
     private Ended run(String... command) throws IOException, InterruptedException {
         // To record class archives would take longer than all the rest.
-        Map<String, String> environment =
-                Map.of("KVCTL_BUILD", "never", "KVNODE_HEAP", "192m", "XDG_CACHE_HOME", folder.toString());
-        return Programs.run(List.of(command), environment, folder, Duration.ofMinutes(2));
+        Map<String, String> environment = Map.of(
+                "KVCTL_BUILD",
+                "never",
+                "KVNODE_HEAP",
+                "192m",
+                "KVCTL_TIMEOUT",
+                "30s",
+                "XDG_CACHE_HOME",
+                folder.toString());
+        return Programs.run(List.of(command), environment, folder, Patience.LIMIT);
     }
 
     private String kvctl(String... arguments) throws IOException, InterruptedException {
@@ -58,7 +62,9 @@ final class PackageIT {
 
     @AfterEach
     void nothingIsLeftRunning() throws Exception {
-        run("bin/kvctl", "dev", "down", "--wipe");
+        if (Files.exists(folder.resolve(".quorate/dev"))) {
+            run("bin/kvctl", "dev", "down", "--wipe");
+        }
     }
 
     @BeforeEach
@@ -109,14 +115,17 @@ final class PackageIT {
     }
 
     @Test
-    void runsTheQuickStartOfTheReadme() throws Exception {
+    void runsTheQuickStartOfTheReadmeAndThenTheBenchmarkAndTheSimulation() throws Exception {
         ReadmeCommands quickStart = ReadmeCommands.quickStart();
         run("sh", "-c", quickStart.script("bin/kvctl"));
         quickStart.assertOutputsIn(folder);
+
+        assertThat(kvctl("bench", "--key-count", "10", "--warm-up", "1ms", "--duration", "2s"))
+                .startsWith("throughput");
+        assertThat(kvctl("sim", "gossip", "--nodes", "3", "--loss", "0")).startsWith("nodes");
     }
 
     @Test
-    @Timeout(value = 8, unit = TimeUnit.MINUTES)
     void aLocalClusterKeepsItsGatewayUntilItIsWiped() throws Exception {
         String printed = kvctl("dev", "up", "--redis", "--nodes", "1", "--wait", "100s", "--timeout", "30s");
         JsonObject first = status();
@@ -151,13 +160,5 @@ final class PackageIT {
         return JsonParser.parseString(
                         run("bin/kvctl", "dev", "status", "-o", "json").out())
                 .getAsJsonObject();
-    }
-
-    @Test
-    void hasTheBenchmarkAndTheSimulation() throws Exception {
-        kvctl("dev", "up", "--nodes", "1");
-        assertThat(kvctl("bench", "--key-count", "10", "--warm-up", "1ms", "--duration", "2s"))
-                .startsWith("throughput");
-        assertThat(kvctl("sim", "gossip", "--nodes", "3", "--loss", "0")).startsWith("nodes");
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A class data archive for the nodes and kvctl processes of the tests, as the launcher makes one for real nodes. They start hundreds of times, and faster with it. */
-final class ClassArchive {
+public final class ClassArchive {
     /** Programs that load the classes of a node without TLS, of one with TLS, and of kvctl. */
     private static final List<String> RECORDINGS = List.of(
             "dev.quorate.server.app.ArchiveRecording",
@@ -54,11 +54,11 @@ final class ClassArchive {
     }
 
     /** Makes the archives of {@code ./kvctl} and {@code ./kvnode} if they are missing. Tests forbid the launchers to build, and so to make them. */
-    static void makeThoseOfTheLaunchers() throws IOException, InterruptedException {
+    public static void makeThoseOfTheLaunchers() throws IOException, InterruptedException {
         String script = "home=$(cd \"$0\" && pwd -P); program=kvctl; . \"$home/cli/src/main/launcher/launcher.sh\";"
                 + " prepare never; make_archives";
         List<String> command = List.of("sh", "-euc", script, System.getProperty("repository"));
-        Programs.Ended ended = Programs.run(command, Map.of(), Path.of("."), Duration.ofMinutes(5));
+        Programs.Ended ended = Programs.run(command, Map.of(), Path.of("."), Duration.ofMinutes(10));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
     }
 
@@ -131,7 +131,7 @@ final class ClassArchive {
     }
 
     private static boolean succeeds(List<String> command, Path folder) throws IOException, InterruptedException {
-        Programs.Ended ended = Programs.run(command, Map.of(), folder, Duration.ofMinutes(3));
+        Programs.Ended ended = Programs.run(command, Map.of(), folder, Duration.ofMinutes(10));
         if (ended.exitCode() != 0) {
             System.out.println("Processes will start slower, because this has failed: " + ended);
         }

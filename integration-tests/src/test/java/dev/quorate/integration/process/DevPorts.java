@@ -13,12 +13,10 @@ public final class DevPorts implements BeforeAllCallback, AfterAllCallback {
     private FileChannel lock;
 
     @Override
-    public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
+    public void beforeAll(ExtensionContext context) throws IOException {
         lock = FileChannel.open(Path.of("target/dev-ports.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         // Closing the file releases it.
         lock.lock();
-        // These are the tests that use the launchers.
-        ClassArchive.makeThoseOfTheLaunchers();
     }
 
     @Override

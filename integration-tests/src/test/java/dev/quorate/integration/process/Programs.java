@@ -1,5 +1,6 @@
 package dev.quorate.integration.process;
 
+import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +28,6 @@ public final class Programs {
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
             .collect(Collectors.joining(File.pathSeparator));
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private Programs() {}
 
@@ -97,7 +96,7 @@ public final class Programs {
 
     public static Ended run(List<String> command, Map<String, String> environment)
             throws IOException, InterruptedException {
-        return run(command, environment, Path.of(".").toAbsolutePath(), PATIENCE);
+        return run(command, environment, Path.of(".").toAbsolutePath(), Patience.LIMIT);
     }
 
     public static Ended run(List<String> command, Map<String, String> environment, Path directory, Duration patience)
