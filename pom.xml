@@ -31,6 +31,7 @@
     <module>distribution</module>
     <module>examples/ycsb</module>
     <module>integration-tests</module>
+    <module>testing/totals</module>
   </modules>
 
   <properties>
@@ -114,18 +115,22 @@
     <all.tags>any() | none()</all.tags>
     <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
     <seeds.factor>0.1</seeds.factor>
-    <!-- What the profiles full and foreground run. -->
-    <full.seeds.factor>0.3</full.seeds.factor>
-    <full.it.tags>!extended</full.it.tags>
-    <!-- For modules whose unit tests mostly wait. -->
-    <test.forks>3</test.forks>
-    <it.forks>2</it.forks>
+    <!-- How many classes of integration tests run at a time. -->
+    <it.forks>1</it.forks>
+    <!-- When the artifacts go into the repository of OwnProjectIT. Maven refuses that step when it is offline, so the quick build has none. -->
+    <own-project.phase>none</own-project.phase>
+    <former-totals.phase>initialize</former-totals.phase>
+    <!-- A test that is named with -Dtest or -Dit.test is in one module only. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Further system properties, which the profile soak sets. -->
     <test.sizes></test.sizes>
+    <!-- Tests choose the collectors of the JVMs that they start, and compare what those print. A JVM reads these variables by itself, and says so. -->
+    <test.hidden.variables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</test.hidden.variables>
     <!-- Tests use file names and arguments beyond ASCII, which a JVM in the C locale cannot encode. -->
     <test.locale>C.UTF-8</test.locale>
     <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
-    <test.timeout>5 m</test.timeout>
+    <test.timeout>15 m</test.timeout>
   </properties>
 
   <dependencyManagement>
@@ -287,6 +292,8 @@
             <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
+            <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
+            <systemPropertyVariables><test.checkout>${maven.multiModuleProjectDirectory}</test.checkout></systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
             <properties>
@@ -302,6 +309,8 @@
             <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
+            <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
+            <systemPropertyVariables><test.checkout>${maven.multiModuleProjectDirectory}</test.checkout></systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
             <properties>
@@ -347,7 +356,7 @@
             <!-- For OwnProjectIT, which uses the artifacts as a program elsewhere would, and then deletes them. -->
             <execution>
               <id>own-project</id>
-              <phase>pre-integration-test</phase>
+              <phase>${own-project.phase}</phase>
               <goals><goal>deploy</goal></goals>
               <configuration>
                 <skip>${skipTests}</skip>
@@ -402,6 +411,23 @@
         <artifactId>maven-deploy-plugin</artifactId>
         <inherited>false</inherited>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>former-totals</id>
+            <inherited>false</inherited>
+            <phase>${former-totals.phase}</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <skip>false</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}/test-totals</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -411,6 +437,7 @@
       <id>launcher</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <former-totals.phase>none</former-totals.phase>
       </properties>
       <build>
         <pluginManagement>
@@ -444,13 +471,15 @@
         <test.locale>en_US.UTF-8</test.locale>
       </properties>
     </profile>
-    <!-- The tests that fit into the time of CI, the check of the format, and static analysis, which takes several times as long as compiling. -->
+    <!-- Every correctness check with all its seeds, the check of the format, and static analysis, which takes several times as long as compiling. -->
     <profile>
       <id>full</id>
       <properties>
         <test.tags>${all.tags}</test.tags>
-        <seeds.factor>${full.seeds.factor}</seeds.factor>
-        <it.tags>${full.it.tags}</it.tags>
+        <it.tags>${all.tags}</it.tags>
+        <seeds.factor>1</seeds.factor>
+        <it.forks>3</it.forks>
+        <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
       <build>
         <plugins>
@@ -525,26 +554,6 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- For .ci/run: the profile full, without what .ci/background checks at the same time. -->
-    <profile>
-      <id>foreground</id>
-      <properties>
-        <!-- The build in the background uses the idle time, and a third JVM would only add its own start. -->
-        <test.forks>2</test.forks>
-        <test.tags>${all.tags}</test.tags>
-        <seeds.factor>${full.seeds.factor}</seeds.factor>
-        <it.tags>${full.it.tags}</it.tags>
-      </properties>
-    </profile>
-    <!-- All tests, with all their seeds. -->
-    <profile>
-      <id>extended</id>
-      <properties>
-        <test.tags>${all.tags}</test.tags>
-        <seeds.factor>1</seeds.factor>
-        <it.tags>${all.tags}</it.tags>
-      </properties>
-    </profile>
     <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console.
          They may run for long or measure, so they have the optimising compiler. -->
     <profile>
@@ -565,6 +574,7 @@
         <test.tuning></test.tuning>
         <test.node.tuning></test.node.tuning>
         <it.tags>${all.tags}</it.tags>
+        <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
     </profile>
     <!-- All tests at full size, with fresh seeds and with every assertion about latency. It needs an idle machine for many hours. -->
@@ -581,6 +591,7 @@
         <test.quiet>false</test.quiet>
         <!-- At full size, tests that otherwise wait use all cores, and some of them judge latencies. -->
         <it.forks>1</it.forks>
+        <own-project.phase>pre-integration-test</own-project.phase>
         <test.sizes>
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
           -Dchanges.full=true -Dgrowth.full=true -Dredis.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000

@@ -1,15 +1,22 @@
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Sums up a build: {@code java Report.java TEST-*.xml}. The last line has the totals. The exit code is 1 if a
- * test failed or none passed.
+ * Sums up the last build, in the root of the checkout. {@code java .ci/Report.java TEST-*.xml} lists the failures, the slowest classes and the processor time
+ * of each module. Its last line has the totals, and its exit code is 1 if a test failed or none passed. With {@code --totals}, the build itself prints only
+ * that line.
  */
 final class Report {
     private static final int SLOWEST = 30;
@@ -28,6 +35,12 @@ final class Report {
     private int passed;
 
     public static void main(String[] arguments) throws Exception {
+        if (List.of(arguments).equals(List.of("--totals"))) {
+            Part.recordMaven();
+            Part all = Part.sum(Part.ofLastBuild().values());
+            printTotals(all.passed(), all.failed(), all.skipped());
+            return;
+        }
         Report report = new Report();
         for (String file : arguments) {
             report.add(DocumentBuilderFactory.newInstance()
@@ -91,7 +104,7 @@ final class Report {
         return lines;
     }
 
-    private void print() {
+    private void print() throws IOException {
         outputOfFailed.entrySet().stream()
                 .limit(MOST_OUTPUTS)
                 .forEach(entry -> section("Output of " + entry.getKey(), entry.getValue()));
@@ -102,9 +115,14 @@ final class Report {
                         .limit(SLOWEST)
                         .map(entry -> "%5.0f s  %s".formatted(entry.getValue(), entry.getKey()))
                         .toList());
+        section("Seconds of each part, without the nodes that kvctl has detached", Part.table(Part.ofLastBuild()));
         section("Skipped tests (-Psoak runs those that lack a system property)", skipped);
         section("Failed tests", failed);
-        System.out.printf("%n%d passed, %d failed, %d skipped%n", passed, failed.size(), skipped.size());
+        printTotals(passed, failed.size(), skipped.size());
+    }
+
+    private static void printTotals(int passed, int failed, int skipped) {
+        System.out.printf("%n%d passed, %d failed, %d skipped%n", passed, failed, skipped);
     }
 
     private static void section(String title, List<String> lines) {
@@ -113,6 +131,66 @@ final class Report {
         }
         for (String line : lines) {
             System.out.println("  " + (line.length() > LONGEST_LINE ? line.substring(0, LONGEST_LINE) + "..." : line));
+        }
+    }
+
+    /** What the JVMs of one module have done. Each leaves a line with the module and these numbers; see {@code dev.quorate.testing.Progress}. */
+    private record Part(int passed, int failed, int skipped, long elapsedSeconds, long processorSeconds) {
+        private static final Path FOLDER = Path.of("target/test-totals");
+
+        /** Maven is the parent of this process. The compilers run inside it. */
+        static void recordMaven() throws IOException {
+            ProcessHandle.Info maven =
+                    ProcessHandle.current().parent().orElseThrow().info();
+            Duration elapsed = maven.startInstant()
+                    .map(start -> Duration.between(start, Instant.now()))
+                    .orElse(Duration.ZERO);
+            Duration processor = maven.totalCpuDuration().orElse(Duration.ZERO);
+            Files.writeString(
+                    Files.createDirectories(FOLDER).resolve("maven.tsv"),
+                    "Maven\t0\t0\t0\t" + elapsed.toSeconds() + "\t" + processor.toSeconds());
+        }
+
+        static Map<String, Part> ofLastBuild() throws IOException {
+            Map<String, Part> parts = new TreeMap<>();
+            try (Stream<Path> files = Files.list(Files.createDirectories(FOLDER))) {
+                for (Path file : files.toList()) {
+                    String[] fields = Files.readString(file).split("\t");
+                    Part part = new Part(
+                            Integer.parseInt(fields[1]),
+                            Integer.parseInt(fields[2]),
+                            Integer.parseInt(fields[3]),
+                            Long.parseLong(fields[4]),
+                            Long.parseLong(fields[5]));
+                    parts.merge(fields[0], part, Part::beside);
+                }
+            }
+            return parts;
+        }
+
+        static Part sum(Collection<Part> parts) {
+            return parts.stream().reduce(new Part(0, 0, 0, 0, 0), Part::beside);
+        }
+
+        static List<String> table(Map<String, Part> parts) {
+            List<String> rows =
+                    new ArrayList<>(List.of("%-20s %6s %8s %10s".formatted("", "tests", "elapsed", "processor")));
+            parts.forEach((name, part) -> rows.add(part.row(name)));
+            rows.add(sum(parts.values()).row("all"));
+            return rows;
+        }
+
+        private String row(String name) {
+            return "%-20s %6d %8d %10d".formatted(name, passed + failed, elapsedSeconds, processorSeconds);
+        }
+
+        private Part beside(Part other) {
+            return new Part(
+                    passed + other.passed,
+                    failed + other.failed,
+                    skipped + other.skipped,
+                    Math.max(elapsedSeconds, other.elapsedSeconds),
+                    processorSeconds + other.processorSeconds);
         }
     }
 }

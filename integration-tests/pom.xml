@@ -35,15 +35,6 @@
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- Built first, for PackageIT. -->
-    <dependency>
-      <groupId>dev.quorate</groupId>
-      <artifactId>quorate-distribution</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
@@ -65,6 +56,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>${it.forks}</forkCount>
           <environmentVariables>
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
             <!-- Python compiles the few modules that a test imports. pip would compile all that it installs. -->
@@ -82,29 +74,39 @@
             <protoc>${settings.localRepository}/com/google/protobuf/protoc/${protobuf.version}</protoc>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- These come first, because they leave a core idle much of the time, and .ci/background still has work for it then. -->
-          <execution>
-            <id>default</id>
-            <configuration>
-              <groups>alone &amp; (${it.tags})</groups>
-              <!-- A class may have tests in both executions, and needs a report for each. -->
-              <reportNameSuffix>alone</reportNameSuffix>
-            </configuration>
-          </execution>
-          <!-- Most of the time of these tests is waiting, so two run at once. -->
-          <execution>
-            <id>in-pairs</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration>
-              <forkCount>${it.forks}</forkCount>
-              <!-- SdkIT is by far the longest. If it began late, the other fork would wait for it. -->
-              <runOrder>reversealphabetical</runOrder>
-              <excludedGroups>alone</excludedGroups>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
+
+  <!-- The tests of the packages need them built first. The quick tests do not wait for them. -->
+  <profiles>
+    <profile>
+      <id>full</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

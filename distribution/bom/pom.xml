@@ -17,6 +17,10 @@
     </license>
   </licenses>
 
+  <properties>
+    <own-project.phase>none</own-project.phase>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId><version>${project.version}</version></dependency>
@@ -46,7 +50,7 @@
           <!-- As in the parent of the other modules. -->
           <execution>
             <id>own-project</id>
-            <phase>pre-integration-test</phase>
+            <phase>${own-project.phase}</phase>
             <goals><goal>deploy</goal></goals>
             <configuration>
               <altDeploymentRepository>quorate::file://${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
@@ -56,4 +60,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties><own-project.phase>pre-integration-test</own-project.phase></properties>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <properties><own-project.phase>pre-integration-test</own-project.phase></properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><own-project.phase>pre-integration-test</own-project.phase></properties>
+    </profile>
+  </profiles>
 </project>
