@@ -20,6 +20,7 @@ import dev.quorate.simulation.check.History.Intent;
 import dev.quorate.simulation.check.History.Seen;
 import dev.quorate.simulation.check.History.Write;
 import dev.quorate.testing.Patience;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -57,8 +58,7 @@ public final class Load implements AutoCloseable {
     private static final int SETS = 6;
     private static final int WRITES_PER_KEY = 100;
 
-    /** Steps in a row. Three in four write, and they reach all nodes, so a client that keeps failing at one node never has so many. */
-    private static final int STEPS_TO_BE_SERVED = 15;
+    private static final int WRITES_TO_BE_SERVED = 8;
 
     /** Gives each load its own keys, so that several can use one cluster in turn. */
     private static final AtomicInteger LOADS = new AtomicInteger();
@@ -154,19 +154,21 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Waits until every client has begun and completed a number of steps in a row without a failure. */
+    /**
+     * Waits until every client has begun a number of writes and got their acknowledgements. A failure makes its client begin again, unless {@link Starvation}
+     * explains it.
+     */
     public void serveAll(String when) {
-        working.forEach(Client::awaitService);
-        atFullSpeed(() -> await("all clients are served: " + when).untilAsserted(() -> {
-            if (defects.isEmpty()) {
-                assertThat(working.stream()
-                                .filter(Client::awaitsService)
-                                .map(client -> client.name + ", after " + client.lastFailure))
-                        .as("clients that are not served")
-                        .isEmpty();
-            }
-        }));
+        working.forEach(Client::demandService);
+        pace.wake();
+        for (Client client : working) {
+            await(client.name + " is served: " + when)
+                    .untilAsserted(() -> assertThat(client.isServed() || !defects.isEmpty())
+                            .as("served; the last failure was %s", client.lastFailure)
+                            .isTrue());
+        }
         assertNoDefect();
+        pace.burst();
     }
 
     /** The clients make only short pauses while this runs. */
@@ -314,10 +316,10 @@ public final class Load implements AutoCloseable {
         private int additions;
         private volatile Failed lastFailure;
 
-        /** Guarded by this client, like {@link #stepCounts}. */
-        private int stepsOwed;
+        /** Changed under the lock of this client, like {@link #stepCounts}. */
+        private volatile int writesOwed;
 
-        /** Whether the present step began after the last demand for service, and has had no failure. */
+        /** Whether the present step began after the last demand for service. */
         private boolean stepCounts;
 
         Client(String name, String seeds, Random random) {
@@ -336,30 +338,30 @@ public final class Load implements AutoCloseable {
             sets = sets(client);
         }
 
-        synchronized void awaitService() {
-            stepsOwed = STEPS_TO_BE_SERVED;
+        synchronized void demandService() {
+            writesOwed = WRITES_TO_BE_SERVED;
             stepCounts = false;
         }
 
-        synchronized boolean awaitsService() {
-            return stepsOwed > 0;
+        boolean isServed() {
+            return writesOwed == 0;
         }
 
         private synchronized void beginStep() {
             stepCounts = true;
         }
 
-        private synchronized void endStep() {
-            if (stepCounts && stepsOwed > 0) {
-                stepsOwed--;
+        private synchronized void wrote() {
+            if (stepCounts && !isServed()) {
+                writesOwed--;
             }
         }
 
         private synchronized void failed(Failed failure) {
             failures.add(failure);
             lastFailure = failure;
-            if (awaitsService()) {
-                awaitService();
+            if (!isServed() && !Starvation.explains(failure.failure())) {
+                demandService();
             }
         }
 
@@ -372,10 +374,10 @@ public final class Load implements AutoCloseable {
                         connect();
                         reconnected.incrementAndGet();
                     }
+                    long beganNanos = System.nanoTime();
                     beginStep();
                     step();
-                    endStep();
-                    pace.pause(random);
+                    pace.pause(random, Duration.ofNanos(System.nanoTime() - beganNanos), this::isServed);
                 }
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
@@ -430,6 +432,7 @@ public final class Load implements AutoCloseable {
                 try {
                     Versioned<String> answer = send(key.name(), write.value(), known, delete);
                     acknowledged(write, answer.report());
+                    wrote();
                 } catch (QuorateException failure) {
                     if (!failure.outcomeUnknown()) {
                         write.refused(System.nanoTime());
@@ -463,6 +466,7 @@ public final class Load implements AutoCloseable {
                         reads,
                         writes);
                 added.add(element);
+                wrote();
             } catch (QuorateException failure) {
                 if (!failure.outcomeUnknown()) {
                     refused.add(element);

@@ -2,8 +2,15 @@ package dev.quorate.integration.load;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.io.UncheckedIOException;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -16,8 +23,27 @@ public final class Starvation {
 
     private Starvation() {}
 
+    /** @param failure of the SDK, or of a plain gRPC stub */
     public static boolean explains(Throwable failure) {
+        if (failure instanceof StatusRuntimeException status) {
+            return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
+                    || REASONS.stream().anyMatch(reason -> reason.name().equals(reasonOf(status)));
+        }
         return failure instanceof QuorateException refused && REASONS.contains(refused.reason());
+    }
+
+    private static String reasonOf(StatusRuntimeException failure) {
+        try {
+            for (Any detail : StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers())
+                    .getDetailsList()) {
+                if (detail.is(ErrorInfo.class)) {
+                    return detail.unpack(ErrorInfo.class).getReason();
+                }
+            }
+            return "";
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new UncheckedIOException(damaged);
+        }
     }
 
     /** Makes a call again while it fails in this way. Any other failure is thrown. The call must be safe to repeat, as a read is. */

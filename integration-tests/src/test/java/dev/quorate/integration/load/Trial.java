@@ -35,6 +35,9 @@ public final class Trial implements AutoCloseable {
      */
     public static final int IN_FLIGHT = 64;
 
+    /** A setting for nodes, which otherwise wait up to ten seconds before they deliver hints to a node that is back. */
+    public static final String PROMPT_HINTS = "handoff: {settle: 500ms, jitter: 100ms}\n";
+
     /** {@code -Dseed=} repeats all choices, but not the timing of real processes. */
     public static final long SEED = Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
 
