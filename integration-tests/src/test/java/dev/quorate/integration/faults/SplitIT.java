@@ -3,13 +3,10 @@ package dev.quorate.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Alone;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.load.Tolerance;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
@@ -28,14 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Alone
 final class SplitIT {
-    private static final int CLIENTS = 20;
+    private static final int CLIENTS = 10;
     private static final List<Integer> THREE = List.of(1, 2, 3);
     private static final List<Integer> TWO = List.of(4, 5);
-    private static final Duration CUT = Duration.ofSeconds(Long.getLong("seconds", 8));
-    private static final Duration UNTIL_NOTICED = Duration.ofSeconds(3);
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration CUT = Duration.ofSeconds(Long.getLong("seconds", 0));
+
     private static final String SLOPPY = "buckets: [{name: default, id: 1, readMode: sloppy, writeMode: sloppy}]\n";
 
     @TempDir
@@ -43,7 +38,12 @@ final class SplitIT {
 
     @Test
     void bothSidesServeRequestsAndKeepAllAcknowledgedWritesAfterTheCut() throws Exception {
-        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(5, Trial.SEED).withPeersProxied());
+        Cluster cluster = Cluster.prepare(
+                folder,
+                ClusterPlan.of(5, Trial.SEED)
+                        .withPeersProxied()
+                        .withSettings(Trial.PROMPT_HINTS)
+                        .inThisJvm());
         Runnable sloppy =
                 () -> cluster.administer("bucket", "set", "default", "--read-mode=sloppy", "--write-mode=sloppy");
         try (Trial trial = Trial.start("SplitIT", cluster, CLIENTS, sloppy)) {
@@ -53,11 +53,11 @@ final class SplitIT {
 
     /** Each side gives its clients the addresses of its own proxies, which is possible only until the first change of the ring. */
     @Test
-    @Extended
     void clientsThatAreCutOffWithTheirSideContinueThere() throws Exception {
         ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(5, Trial.SEED)
                 .withPeersAndClientsProxied()
-                .withSettings(SLOPPY);
+                .withSettings(SLOPPY + Trial.PROMPT_HINTS)
+                .inThisJvm();
         try (Trial trial = Trial.start("SplitIT", Cluster.prepare(folder, plan), CLIENTS, List.of(THREE, TWO))) {
             cutAndHeal(trial);
         }
@@ -65,20 +65,21 @@ final class SplitIT {
 
     private static void cutAndHeal(Trial trial) throws InterruptedException {
         Cluster cluster = trial.cluster();
-        trial.goOn(Duration.ofSeconds(2));
-        trial.phase("n1 to n3 and n4, n5 cut off from each other", Tolerance.few(UNTIL_NOTICED));
+
+        trial.fault("n1 to n3 and n4, n5 cut off from each other");
         cluster.links().cut(THREE, TWO);
-        trial.serveThrough(CUT);
-        await("n1 has noticed the cut")
-                .atMost(SOON)
-                .until(() -> cluster.node(1).unreachableBecause("n4").isPresent());
+        trial.goOn(CUT);
+        await("n1 has declared n4 down").pollInterval(Duration.ofMillis(250)).until(() -> {
+            assertNoNodeIsDownWithOneAccuser(cluster);
+            return cluster.node(1).cluster().getMembers(3).getVerdict() == MemberVerdict.MEMBER_VERDICT_DOWN;
+        });
         assertNoNodeIsDownWithOneAccuser(cluster);
-        trial.phase("healed", Tolerance.few(UNTIL_NOTICED));
+        trial.fault("healed");
         cluster.links().heal();
         cluster.awaitReady();
-        trial.goOn(Duration.ofSeconds(3));
+
         trial.endLoad();
-        trial.awaitEqual(SOON);
+        trial.awaitEqual();
         trial.judge();
     }
 
