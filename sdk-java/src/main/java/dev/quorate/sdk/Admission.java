@@ -64,18 +64,24 @@ final class Admission {
             }
             calls.release();
         }
-        if (!wait || !calls.tryAcquire(call.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        if (!wait || !acquiredInTime(calls, 1, call)) {
             return false;
         }
         boolean complete = false;
         try {
-            complete = bytes.tryAcquire(weight, call.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            complete = acquiredInTime(bytes, weight, call);
             return complete;
         } finally {
             if (!complete) {
                 calls.release();
             }
         }
+    }
+
+    private static boolean acquiredInTime(Semaphore room, int permits, Call<?> call) throws InterruptedException {
+        return call.engine
+                .time()
+                .waitUntil(call.deadlineNanos, nanos -> room.tryAcquire(permits, nanos, TimeUnit.NANOSECONDS));
     }
 
     /** The call has ended. Does nothing for one that runs on the admission of another. */

@@ -42,7 +42,7 @@ final class CallObserver {
     void ended(Call<?> call, @Nullable QuorateException failure) {
         RequestListener listener = call.listener;
         if (listener != null) {
-            Duration took = Duration.ofNanos(System.nanoTime() - call.startNanos);
+            Duration took = Duration.ofNanos(call.engine.nanos() - call.startNanos);
             tell(() -> listener.completed(request(call), took, call.attemptsMade, failure));
         }
     }

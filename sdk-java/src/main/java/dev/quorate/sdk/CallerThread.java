@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.transport.ClientTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,15 +27,14 @@ final class CallerThread implements Executor {
     }
 
     /** @param limitNanos the longest time without a task, after which the future will hardly end */
-    void runUntilDone(CompletableFuture<?> future, long limitNanos) throws InterruptedException, TimeoutException {
+    void runUntilDone(CompletableFuture<?> future, ClientTime time, long limitNanos)
+            throws InterruptedException, TimeoutException {
         var unused = future.whenComplete((answer, failure) -> tasks.add(() -> {}));
         try {
             while (!future.isDone()) {
-                Runnable task = tasks.poll(limitNanos, TimeUnit.NANOSECONDS);
-                if (task == null) {
+                if (!time.waitUntil(time.nanos() + limitNanos, this::runNext)) {
                     throw new TimeoutException();
                 }
-                task.run();
             }
         } finally {
             gone = true;
@@ -43,5 +43,14 @@ final class CallerThread implements Executor {
                 task.run();
             }
         }
+    }
+
+    /** Returns false if no task came in time. */
+    private boolean runNext(long withinNanos) throws InterruptedException {
+        Runnable task = tasks.poll(withinNanos, TimeUnit.NANOSECONDS);
+        if (task != null) {
+            task.run();
+        }
+        return task != null;
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.transport.ClientTime;
 import dev.quorate.sdk.transport.Credentials;
 import dev.quorate.sdk.transport.HostLookup;
 import java.time.Duration;
@@ -16,6 +17,7 @@ record ClientSettings(
         @Nullable RequestListener listener,
         boolean systemProxy,
         HostLookup hostLookup,
+        ClientTime time,
         Credentials credentials) {
     /** @param first of calls that begin before the client has reached the cluster for the first time */
     record Timeouts(Duration request, Duration first, Duration attempt) {}

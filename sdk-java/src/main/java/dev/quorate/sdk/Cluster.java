@@ -142,7 +142,7 @@ final class Cluster implements NodeConnection.Watcher {
 
     private void scheduleUpkeep() {
         if (!closed) {
-            var unused = loop.schedule(
+            loop.schedule(
                     () -> {
                         upkeep();
                         scheduleUpkeep();
@@ -155,7 +155,7 @@ final class Cluster implements NodeConnection.Watcher {
         if (closed || ring == null) {
             return;
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         List<Node> inUse = nodesInUse();
         boolean anyReady = inUse.stream().anyMatch(Node::isConnected);
         boolean triesMembers =
@@ -186,7 +186,7 @@ final class Cluster implements NodeConnection.Watcher {
     /** A node that can be asked for the ring; null if there is none. */
     @Nullable
     Node readyNode() {
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         return nodesInUse().stream()
                 .filter(Node::isConnected)
                 .min(Comparator.comparing(node -> node.seemsUnfit(nowNanos)))

@@ -101,7 +101,7 @@ final class Creation<T> {
         ReadOptions majority = ReadOptions.DEFAULT
                 .withConsistency(put.isLocalQuorum() ? Consistency.LOCAL_QUORUM : Consistency.QUORUM)
                 .withMode(Mode.STRICT);
-        ReadCall<T> read = new ReadCall<>(engine, shape, put.keyBytes, majority, System.nanoTime(), put.deadlineNanos);
+        ReadCall<T> read = new ReadCall<>(engine, shape, put.keyBytes, majority, engine.nanos(), put.deadlineNanos);
         engine.submitAdmitted(read, listener);
         return read.result;
     }
@@ -138,7 +138,7 @@ final class Creation<T> {
     // The deletion has a deadline of its own, since the put may have used up its time. It may go to any node: two
     // deletions of one value leave what one leaves.
     private CompletableFuture<Versioned<T>> withdraw(Versioned<T> written, int round, WriteLanes.Lane lane) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = engine.nanos();
         WriteCall<T> delete = new WriteCall<>(
                 engine,
                 shape,
@@ -153,7 +153,7 @@ final class Creation<T> {
                 .handle((deleted, failure) -> {
                     long pauseNanos = ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << (round - 1));
                     // A round that runs into the deadline would turn a clear refusal into an unknown outcome.
-                    long endedNanos = System.nanoTime();
+                    long endedNanos = engine.nanos();
                     boolean inTime = pauseNanos + (endedNanos - put.startNanos) < put.deadlineNanos - endedNanos;
                     if (failure != null || mayBeDuplicated() || round == MAX_ROUNDS || !inTime) {
                         throw conflict(failure);

@@ -6,6 +6,7 @@ import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.Channels;
 import dev.quorate.sdk.transport.ClientLoop;
+import dev.quorate.sdk.transport.ClientTime;
 import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ final class Engine implements Cluster.Listener {
         SecureRandom random = new SecureRandom();
         requestIdHigh = random.nextLong();
         requestIdLow = new AtomicLong(random.nextLong());
-        loop = new ClientLoop("quorate-client");
+        loop = new ClientLoop("quorate-client", settings.time());
         admission =
                 new Admission(settings.limits().inFlight(), settings.limits().inFlightBytes());
         lanes = new WriteLanes(
@@ -81,6 +81,14 @@ final class Engine implements Cluster.Listener {
     @Nullable
     Ring ring() {
         return cluster.ring();
+    }
+
+    ClientTime time() {
+        return loop.time();
+    }
+
+    long nanos() {
+        return loop.nanos();
     }
 
     long deadlineNanos(long startNanos, @Nullable Duration timeout) {
@@ -138,8 +146,8 @@ final class Engine implements Cluster.Listener {
     }
 
     /** Throws {@link RejectedExecutionException} once the client is closed. */
-    Future<?> schedule(Runnable task, long delayNanos) {
-        return loop.schedule(task, delayNanos);
+    void schedule(Runnable task, long delayNanos) {
+        loop.schedule(task, delayNanos);
     }
 
     boolean isLoopThread() {
@@ -314,7 +322,7 @@ final class Engine implements Cluster.Listener {
         call.node = node;
         call.hedgeUnapplied = false;
         call.followsHedge = call.hedged;
-        call.attemptStartNanos = System.nanoTime();
+        call.attemptStartNanos = loop.nanos();
         long patienceNanos = slowAttempts.patienceNanos(call);
         if (!node.isConnected()) {
             // An address that drops packets must not use up a short deadline.
@@ -548,7 +556,7 @@ final class Engine implements Cluster.Listener {
     }
 
     private void carryOut(Call<?> call, Failure failure, RetryPolicy.Decision decision) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         long delayNanos = Math.max(decision.delayNanos(), cluster.gateways().pauseNanos(call, failure));
         boolean inTime = nowNanos + delayNanos < call.deadlineNanos;
         if (decision.next() == RetryPolicy.Next.FAIL

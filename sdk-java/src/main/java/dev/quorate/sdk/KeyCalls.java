@@ -71,6 +71,6 @@ final class KeyCalls<T> {
         if (wait) {
             waiting.refuseLoopThread();
         }
-        return System.nanoTime();
+        return engine.nanos();
     }
 }

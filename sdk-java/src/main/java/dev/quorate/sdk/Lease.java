@@ -80,7 +80,7 @@ public final class Lease implements AutoCloseable {
 
     /** How long the lease lasts without another renewal; zero if it is released or lost. */
     public synchronized Duration remaining() {
-        LeaseMoment now = LeaseMoment.now();
+        LeaseMoment now = LeaseMoment.now(key.engine.time());
         long leftNanos = key.ttl.toNanos() - now.nanosSince(renewedAt);
         if (withdrawal == null && leftNanos <= 0) {
             String cause = renewalFailure == null ? "" : " (" + renewalFailure.getMessage() + ")";
@@ -162,7 +162,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private CompletableFuture<Boolean> extend(Context expected, long deadlineNanos) {
-        LeaseMoment sentAt = LeaseMoment.now();
+        LeaseMoment sentAt = LeaseMoment.now(key.engine.time());
         return isHeld()
                 ? key.put(expected, deadlineNanos).thenApply(written -> extended(sentAt))
                 : CompletableFuture.completedFuture(false);
@@ -193,7 +193,7 @@ public final class Lease implements AutoCloseable {
         }
         long delayNanos = Math.max(leastNanos, Math.min(nanosUntilRenewal(), LONGEST_TIMER_NANOS));
         try {
-            var unused = key.engine.schedule(this::renewIfDue, delayNanos);
+            key.engine.schedule(this::renewIfDue, delayNanos);
         } catch (RejectedExecutionException clientClosed) {
             // The lease runs out.
         }
@@ -207,12 +207,11 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    // This uses the JVM's timer, so that the loss is reported even if the client is closed or its thread is blocked.
+    // This timer is off the loop, so that the loss is reported even if the client is closed or its thread is blocked.
     private void watchTheTime() {
         long delayNanos = Math.min(remaining().toNanos(), LONGEST_TIMER_NANOS);
         if (delayNanos > 0) {
-            CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(this::watchTheTime);
+            key.engine.time().scheduleOffLoop(this::watchTheTime, delayNanos);
         }
     }
 

@@ -47,14 +47,14 @@ final class LeaseAcquisition {
     }
 
     private Lease keepTrying(Duration wait) {
-        long startNanos = System.nanoTime();
+        long startNanos = key.engine.nanos();
         int lateTries = 0;
         for (int tries = 1; ; tries = Math.min(tries + 1, 10)) {
             try {
                 return take();
             } catch (QuorateException failure) {
                 mayHaveWritten |= failure.outcomeUnknown();
-                long leftNanos = TimeUnit.NANOSECONDS.convert(wait) - (System.nanoTime() - startNanos);
+                long leftNanos = TimeUnit.NANOSECONDS.convert(wait) - (key.engine.nanos() - startNanos);
                 if (!LeaseKey.mayPass(failure)
                         || (leftNanos <= 0 && (!mayHaveWritten || ++lateTries > MAX_LATE_TRIES))) {
                     throw failure;
@@ -72,14 +72,14 @@ final class LeaseAcquisition {
                 ? waiting.await(key.readOwn(key.deadlineNanos()), key.timeout, true)
                         .orElse(Context.EMPTY)
                 : Context.EMPTY;
-        LeaseMoment sentAt = LeaseMoment.now();
+        LeaseMoment sentAt = LeaseMoment.now(key.engine.time());
         Versioned<byte[]> written = waiting.await(put(expected), key.timeout, true);
         if (written.version() == 0) {
             // The topology was behind. Only one other type takes conditions, and there they exclude nobody.
             waiting.await(key.delete(written.context(), key.deadlineNanos()), key.timeout, true);
             throw TypeDemand.LEASE.refusal(key.bucket(), BucketType.SIBLINGS);
         }
-        long tookNanos = LeaseMoment.now().nanosSince(sentAt);
+        long tookNanos = LeaseMoment.now(key.engine.time()).nanosSince(sentAt);
         if (tookNanos > key.ttl.toNanos() / 2) {
             throw new QuorateException(
                     Reason.DEADLINE,
@@ -110,7 +110,7 @@ final class LeaseAcquisition {
         CompletableFuture<Boolean> attempt = lastPut.handle((written, failure) -> new LeaseWithdrawal(key, putInDoubt))
                 .thenCompose(LeaseWithdrawal::attempt);
         try {
-            waiting.awaitCleanUp(attempt, System.nanoTime() + WITHDRAWAL_NANOS);
+            waiting.awaitCleanUp(attempt, key.engine.nanos() + WITHDRAWAL_NANOS);
         } catch (QuorateException unfinished) {
             // It goes on in the background.
         }

@@ -80,7 +80,7 @@ final class LeaseKey {
 
     /** For requests that begin now. */
     long deadlineNanos() {
-        return engine.deadlineNanos(System.nanoTime(), timeout);
+        return engine.deadlineNanos(engine.nanos(), timeout);
     }
 
     /** @param expected is empty if the key must be absent */
@@ -110,7 +110,7 @@ final class LeaseKey {
                 new WriteCall.Change<>(value, expected),
                 options,
                 false,
-                System.nanoTime(),
+                engine.nanos(),
                 deadlineNanos));
     }
 
@@ -129,7 +129,7 @@ final class LeaseKey {
     private CompletableFuture<Boolean> attempt(Write write, Context expected, long deadlineNanos, int round) {
         return write.send(expected, deadlineNanos).exceptionallyCompose(failure -> {
             boolean unclear = failedWith(failure, LeaseKey::isUnclear);
-            return unclear && round < MAX_ROUNDS && System.nanoTime() - deadlineNanos < 0
+            return unclear && round < MAX_ROUNDS && engine.nanos() - deadlineNanos < 0
                     ? afterRead(write, deadlineNanos, round + 1)
                     : CompletableFuture.failedFuture(failure);
         });
@@ -158,7 +158,7 @@ final class LeaseKey {
     }
 
     CompletableFuture<Versioned<byte[]>> read(long deadlineNanos) {
-        return submit(new ReadCall<>(engine, shape, key, ReadOptions.DEFAULT, System.nanoTime(), deadlineNanos));
+        return submit(new ReadCall<>(engine, shape, key, ReadOptions.DEFAULT, engine.nanos(), deadlineNanos));
     }
 
     private <A> CompletableFuture<A> submit(Call<A> call) {

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.transport.ClientTime;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -7,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  * back, so the one that has advanced more counts.
  */
 record LeaseMoment(long nanos, long wallMillis) {
-    static LeaseMoment now() {
-        return new LeaseMoment(System.nanoTime(), System.currentTimeMillis());
+    static LeaseMoment now(ClientTime time) {
+        return new LeaseMoment(time.nanos(), time.wallMillis());
     }
 
     long nanosSince(LeaseMoment earlier) {

@@ -18,7 +18,7 @@ final class LeaseWithdrawal {
 
     private final LeaseKey key;
     private final boolean putInDoubt;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
 
     private volatile boolean mayHaveDeleted;
     private long pauseNanos = FIRST_PAUSE_NANOS;
@@ -28,6 +28,7 @@ final class LeaseWithdrawal {
     LeaseWithdrawal(LeaseKey key, boolean putInDoubt) {
         this.key = key;
         this.putInDoubt = putInDoubt;
+        this.startNanos = key.engine.nanos();
     }
 
     /** Gives false if the value was gone without this holder's doing. */
@@ -46,7 +47,7 @@ final class LeaseWithdrawal {
     }
 
     private synchronized void retryIfNeeded(@Nullable Throwable failure) {
-        long spentNanos = System.nanoTime() - startNanos;
+        long spentNanos = key.engine.nanos() - startNanos;
         boolean needed = failure == null
                 ? putInDoubt && spentNanos < LATE_PUT_NANOS
                 : LeaseKey.failedWith(failure, LeaseKey::mayPass) && spentNanos < key.storedTtl.toNanos();
@@ -58,7 +59,7 @@ final class LeaseWithdrawal {
 
     synchronized void attemptAfter(long delayNanos) {
         try {
-            var unused = key.engine.schedule(this::retry, delayNanos);
+            key.engine.schedule(this::retry, delayNanos);
             retryScheduled = true;
         } catch (RejectedExecutionException clientClosed) {
             // The value expires by itself.

@@ -52,14 +52,14 @@ final class LiveCalls {
     private void keepTicking() {
         if (!ticking && !calls.isEmpty()) {
             ticking = true;
-            loop.awakeClock().expectBy(System.nanoTime() + nextTickNanos);
-            var unused = loop.schedule(this::sweep, nextTickNanos);
+            loop.awakeClock().expectBy(loop.nanos() + nextTickNanos);
+            loop.schedule(this::sweep, nextTickNanos);
         }
     }
 
     private void sweep() {
         ticking = false;
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         loop.awakeClock().woke(nowNanos);
         try {
             for (int i = calls.size() - 1; i >= 0; i--) {
@@ -69,7 +69,7 @@ final class LiveCalls {
             }
         } finally {
             // A tenth of the loop's time at the most.
-            nextTickNanos = Math.max(TICK_NANOS, 10 * (System.nanoTime() - nowNanos));
+            nextTickNanos = Math.max(TICK_NANOS, 10 * (loop.nanos() - nowNanos));
             keepTicking();
         }
     }

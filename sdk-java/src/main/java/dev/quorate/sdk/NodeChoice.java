@@ -43,7 +43,7 @@ final class NodeChoice {
      */
     @Nullable
     Node next(Call<?> call) {
-        return nextExcept(call, null, System.nanoTime());
+        return nextExcept(call, null, call.engine.nanos());
     }
 
     @Nullable

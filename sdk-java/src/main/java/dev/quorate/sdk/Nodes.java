@@ -105,7 +105,7 @@ final class Nodes {
 
     /** Closes the connections of seeds and former members, once no call can need them. */
     void closeAllBut(List<Node> current) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         nodes.values().removeIf(node -> {
             if (current.contains(node)) {
                 node.formerSinceNanos = 0;

@@ -129,7 +129,7 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         } catch (QuorateException tooLarge) {
             return CompletableFuture.failedFuture(tooLarge);
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = engine.nanos();
         QueryCall call = new QueryCall(engine, request, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
         call.demand = shape.demand();
         engine.submit(call, request.getSerializedSize(), mayBlock);

@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.sdk.transport.ClientTime;
 import dev.quorate.sdk.transport.ClientTls;
 import dev.quorate.sdk.transport.Credentials;
 import dev.quorate.sdk.transport.HostLookup;
@@ -142,6 +143,7 @@ public final class QuorateClient implements AutoCloseable {
         private ClientTls.@Nullable Source<PrivateKeyEntry> certificate;
         private boolean systemProxy;
         private HostLookup hostLookup = HostLookup.SYSTEM;
+        private ClientTime time = ClientTime.SYSTEM;
 
         private Builder() {}
 
@@ -310,6 +312,12 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
+        /** For tests, which move the clock themselves. */
+        Builder time(ClientTime time) {
+            this.time = time;
+            return this;
+        }
+
         /** @throws IllegalArgumentException if settings are missing, or a file of {@link #ca} or {@link #certificate} cannot be used */
         public QuorateClient build() {
             if (seeds.isEmpty()) {
@@ -337,6 +345,7 @@ public final class QuorateClient implements AutoCloseable {
                             listener,
                             systemProxy,
                             hostLookup,
+                            time,
                             credentials),
                     writer == null
                             ? Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX)

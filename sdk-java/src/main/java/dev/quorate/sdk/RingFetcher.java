@@ -25,7 +25,8 @@ final class RingFetcher {
     private final Nodes nodes;
 
     private int underWay;
-    private long lastFetchNanos = System.nanoTime();
+    private long lastFetchNanos;
+
     /** How long to wait before asking again where a member is that cannot be reached: longer while it stays away. */
     private long searchNanos = Cluster.UPKEEP_NANOS;
 
@@ -41,6 +42,7 @@ final class RingFetcher {
         this.loop = loop;
         this.cluster = cluster;
         this.nodes = nodes;
+        lastFetchNanos = loop.nanos();
     }
 
     void close() {
@@ -83,10 +85,10 @@ final class RingFetcher {
         if (!behind || underWay > 0 || catchUpScheduled || closed) {
             return;
         }
-        long waitNanos = lastFetchNanos + BETWEEN_REFRESHES_NANOS - System.nanoTime();
+        long waitNanos = lastFetchNanos + BETWEEN_REFRESHES_NANOS - loop.nanos();
         if (waitNanos > 0) {
             catchUpScheduled = true;
-            var unused = loop.schedule(
+            loop.schedule(
                     () -> {
                         catchUpScheduled = false;
                         catchUp(teller);
@@ -121,7 +123,7 @@ final class RingFetcher {
      */
     void fetch(Node from, long timeoutNanos, Consumer<@Nullable Failure> done) {
         underWay++;
-        lastFetchNanos = System.nanoTime();
+        lastFetchNanos = loop.nanos();
         Ring known = cluster.ring();
         // A lost member may have another address in the ring of the same epoch.
         long knownEpoch = known == null || cluster.hasLostMember() ? 0 : known.epoch();

@@ -133,7 +133,7 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
     private ScanResponse read(ByteString token) {
         waiting.refuseLoopThread();
         ScanRequest request = options.request(shape.bucket(), token);
-        long nowNanos = System.nanoTime();
+        long nowNanos = engine.nanos();
         ScanCall call = new ScanCall(
                 engine, request, order == null, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
         engine.submit(call, request.getSerializedSize(), true);

@@ -110,7 +110,7 @@ final class Seeds {
                 decide();
             } else if (answers.size() == 1) {
                 int thisRound = round;
-                var unused = loop.schedule(
+                loop.schedule(
                         () -> {
                             if (thisRound == round) {
                                 decide();

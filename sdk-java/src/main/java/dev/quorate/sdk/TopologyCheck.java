@@ -48,7 +48,7 @@ final class TopologyCheck {
         waiting.add(call);
         if (waiting.size() == 1) {
             // Half of the remaining time: if the node is silent, another one gets the rest.
-            fetcher.fetch(node, (call.deadlineNanos - System.nanoTime()) / 2, failure -> answered(node, failure));
+            fetcher.fetch(node, (call.deadlineNanos - call.engine.nanos()) / 2, failure -> answered(node, failure));
         }
     }
 

@@ -35,7 +35,7 @@ final class Update<T> {
     private final ReadOptions reading;
     private final WriteOptions writing;
     private final Executor changeRunsOn;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final long deadlineNanos;
 
     /** A coordinator held a value where a read had shown none. Written by one round, read by the next. */
@@ -73,6 +73,7 @@ final class Update<T> {
         this.reading = local ? reading.withConsistency(Consistency.LOCAL_QUORUM) : reading;
         this.writing = writing;
         this.changeRunsOn = changeRunsOn;
+        this.startNanos = engine.nanos();
         this.deadlineNanos = engine.deadlineNanos(startNanos, writing.timeout());
     }
 
@@ -86,7 +87,7 @@ final class Update<T> {
     }
 
     private CompletableFuture<Versioned<T>> round(int number, WriteLanes.Lane lane) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = engine.nanos();
         long leftNanos = deadlineNanos - nowNanos;
         long readNanos = reading.timeout() == null
                 ? leftNanos
@@ -140,7 +141,7 @@ final class Update<T> {
                 new WriteCall.Change<>(changed.next(), seen.context()),
                 conditioned(creates, seen),
                 false,
-                System.nanoTime(),
+                engine.nanos(),
                 deadlineNanos);
         write.repetition = atomic ? null : new Repetition<>(shape, step(), writing.allowDuplicates(), changeRunsOn);
         write.keepExpiryOf(seen);
@@ -205,7 +206,7 @@ final class Update<T> {
 
     // A round that runs into the deadline would turn a clear refusal into an unknown outcome.
     private boolean mayCompareAgain(QuorateException.Reason reason, int round) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = engine.nanos();
         boolean inTime = longestPauseNanos(round) + 2 * (nowNanos - roundStartNanos) < deadlineNanos - nowNanos;
         return reason == QuorateException.Reason.PRECONDITION_FAILED && !writing.ifAbsent() && inTime;
     }

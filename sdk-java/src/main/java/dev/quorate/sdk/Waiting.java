@@ -36,11 +36,13 @@ final class Waiting {
     /** @param giveUpAtNanos from {@link #giveUpAtNanos}, once for all calls that are under way together */
     <A> A await(CompletableFuture<A> future, long giveUpAtNanos, boolean mayHaveWritten) {
         try {
-            return future.get(Math.max(0, giveUpAtNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            if (!engine.time().waitUntil(giveUpAtNanos, nanos -> endsWithin(future, nanos))) {
+                throw stuck(new TimeoutException(), mayHaveWritten);
+            }
+            return future.get();
         } catch (InterruptedException interruption) {
             throw interrupted(interruption, mayHaveWritten);
-        } catch (TimeoutException loopIsStuck) {
-            throw stuck(loopIsStuck, mayHaveWritten);
+
         } catch (ExecutionException failure) {
             Throwable cause = failure.getCause();
             if (cause instanceof RuntimeException known) {
@@ -56,10 +58,20 @@ final class Waiting {
         }
     }
 
+    private static boolean endsWithin(CompletableFuture<?> future, long nanos)
+            throws InterruptedException, ExecutionException {
+        try {
+            future.get(nanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException notYet) {
+            return false;
+        }
+    }
+
     /** As {@link #await}, while this thread does the program's part of the work. */
     <A> A await(CompletableFuture<A> future, CallerThread caller, @Nullable Duration timeout) {
         try {
-            caller.runUntilDone(future, limitNanos(timeout));
+            caller.runUntilDone(future, engine.time(), limitNanos(timeout));
         } catch (InterruptedException interruption) {
             throw interrupted(interruption, true);
         } catch (TimeoutException loopIsStuck) {
@@ -82,7 +94,7 @@ final class Waiting {
 
     void pause(long nanos, boolean mayHaveWritten) {
         try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
+            engine.time().sleep(nanos);
         } catch (InterruptedException interruption) {
             throw interrupted(interruption, mayHaveWritten);
         }
@@ -97,7 +109,7 @@ final class Waiting {
     }
 
     long giveUpAtNanos(@Nullable Duration timeout) {
-        return System.nanoTime() + limitNanos(timeout);
+        return engine.nanos() + limitNanos(timeout);
     }
 
     private long limitNanos(@Nullable Duration timeout) {

@@ -90,7 +90,7 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     /** Reads the page at the position, and leaves the position as it is. */
     CompletableFuture<WatchPage<T>> read(boolean mayBlock) {
         FeedPosition from = position;
-        long nowNanos = System.nanoTime();
+        long nowNanos = engine.nanos();
         long deadlineNanos = engine.deadlineNanos(nowNanos, timeout);
         ByteString token = from.dueScan();
         if (token != null) {

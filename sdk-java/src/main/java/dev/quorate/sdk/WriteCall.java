@@ -89,7 +89,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     }
 
     private WriteCall(WriteCall<T> earlier, long pauseNanos) {
-        super(earlier.engine, earlier.bucket, earlier.keyBytes, false, System.nanoTime(), earlier.deadlineNanos);
+        super(earlier.engine, earlier.bucket, earlier.keyBytes, false, earlier.engine.nanos(), earlier.deadlineNanos);
         this.shape = earlier.shape;
         this.value = earlier.value;
         this.encoded = earlier.encoded;
@@ -154,7 +154,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     private void readExpiry() {
         stage = Stage.EXPIRY;
         ReadCall<T> read =
-                new ReadCall<>(engine, shape, keyBytes, Options.readingLike(options), System.nanoTime(), deadlineNanos);
+                new ReadCall<>(engine, shape, keyBytes, Options.readingLike(options), engine.nanos(), deadlineNanos);
         var unused = read.result.whenComplete((answer, failure) -> {
             if (failure != null) {
                 engine.fail(this, (QuorateException) failure);

@@ -6,7 +6,6 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -22,16 +21,27 @@ public final class ClientLoop implements Executor {
 
     private final EventLoopGroup group;
     private final EventLoop loop;
+    private final ClientTime time;
     private final AwakeClock awakeClock = new AwakeClock();
 
     @SuppressWarnings("deprecation") // Its successor needs Netty 4.2, which older versions of gRPC do not bundle.
-    public ClientLoop(String name) {
+    public ClientLoop(String name, ClientTime time) {
+        this.time = time;
         group = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
         loop = group.next();
     }
 
     EventLoop eventLoop() {
         return loop;
+    }
+
+    public ClientTime time() {
+        return time;
+    }
+
+    /** The present time, from any thread. */
+    public long nanos() {
+        return time.nanos();
     }
 
     public AwakeClock awakeClock() {
@@ -66,20 +76,21 @@ public final class ClientLoop implements Executor {
         };
     }
 
-    public Future<?> schedule(Runnable task, long delayNanos) {
-        return loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    /** Throws {@link RejectedExecutionException} once closed. */
+    public void schedule(Runnable task, long delayNanos) {
+        time.schedule(this, task, delayNanos);
     }
 
-    /** Ends the thread once {@code quiet} holds, or soon after anyway; from the loop. */
+    /** Ends the thread once {@code quiet} holds, or soon after anyway; from the loop. This waits for gRPC, and so goes by the machine's time. */
     public void endWhen(BooleanSupplier quiet) {
-        endWhen(quiet, System.nanoTime() + QUIET_LIMIT_NANOS);
+        endWhen(quiet, ClientTime.SYSTEM.nanos() + QUIET_LIMIT_NANOS);
     }
 
     private void endWhen(BooleanSupplier quiet, long limitNanos) {
-        if (quiet.getAsBoolean() || System.nanoTime() - limitNanos >= 0) {
+        if (quiet.getAsBoolean() || ClientTime.SYSTEM.nanos() - limitNanos >= 0) {
             var unused = group.shutdownGracefully(0, QUIET_LIMIT_NANOS, TimeUnit.NANOSECONDS);
         } else {
-            var unused = schedule(() -> endWhen(quiet, limitNanos), QUIET_POLL_NANOS);
+            ClientTime.SYSTEM.schedule(this, () -> endWhen(quiet, limitNanos), QUIET_POLL_NANOS);
         }
     }
 

@@ -94,7 +94,7 @@ final class Dispatcher {
         if (!connection.prepareToSend()) {
             return;
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         if (pipelined) {
             sendBatches(connection.streamsByLoop(nowNanos), nowNanos);
             backedUp = hasUnsent();

@@ -49,12 +49,13 @@ final class LoopStreams {
 
     private int ungreeted;
     private long busyAtNanos;
-    private long notBeforeNanos = System.nanoTime();
+    private long notBeforeNanos;
     private long pauseNanos = PAUSE_NANOS;
 
     LoopStreams(NodeConnection connection, Dialer dialer) {
         this.connection = connection;
         this.dialer = dialer;
+        notBeforeNanos = connection.nanos();
     }
 
     /** The loop of a key at this position on the ring. */

@@ -103,7 +103,7 @@ public final class NodeConnection {
     private long lastReceivedNanos;
 
     /** When a successor last led to another process. */
-    private long movedAtNanos = System.nanoTime();
+    private long movedAtNanos;
 
     public NodeConnection(
             ClientLoop loop, Executor nameLookups, ConnectionSettings settings, String address, Watcher watcher) {
@@ -111,6 +111,7 @@ public final class NodeConnection {
         this.settings = settings;
         this.address = address;
         this.watcher = watcher;
+        movedAtNanos = loop.nanos();
         mayCarryToken = settings.credentials().protects(address);
         var names = new NodeNameResolver.Provider(address, settings, answeringAddress);
         channel = Channels.builder(loop, nameLookups, settings, names).build();
@@ -121,7 +122,7 @@ public final class NodeConnection {
                         .localSocketPicker(new SourcePort(wanted, loops))
                         .build());
         lag = new NodeLag(this, loopStreams, settings.patience().toNanos());
-        topologyCalls = new TopologyCalls(this, channel);
+        topologyCalls = new TopologyCalls(this, loop, channel);
     }
 
     public String address() {
@@ -186,8 +187,12 @@ public final class NodeConnection {
         return state == State.READY ? stream : null;
     }
 
+    long nanos() {
+        return loop.nanos();
+    }
+
     StreamLag newStreamLag(Runnable sendPing) {
-        return new StreamLag(loop.awakeClock(), settings.patience().toNanos(), sendPing, System.nanoTime());
+        return new StreamLag(loop.awakeClock(), settings.patience().toNanos(), sendPing, loop.nanos());
     }
 
     /** Called twice a second. */
@@ -222,7 +227,7 @@ public final class NodeConnection {
             return;
         }
         state = State.CONNECTING;
-        lag.connecting(System.nanoTime());
+        lag.connecting(loop.nanos());
         boolean failedBefore = hasFailed();
         channel.resetConnectBackoff();
         PipelineStream opened = newStream(failedBefore ? CallOptions.DEFAULT.withWaitForReady() : CallOptions.DEFAULT);
@@ -230,12 +235,12 @@ public final class NodeConnection {
         limitGreeting(opened, GREETING_SECONDS);
         opened.start();
         if (failedBefore) {
-            knockAgain(opened, System.nanoTime() + SECOND_TRY_NANOS);
+            knockAgain(opened, loop.nanos() + SECOND_TRY_NANOS);
         }
     }
 
     private void limitGreeting(PipelineStream opened, int seconds) {
-        var unused = loop.schedule(
+        loop.schedule(
                 () -> {
                     String text = "no greeting within " + seconds + " s";
                     if (state == State.READY && opened == successor) {
@@ -316,7 +321,7 @@ public final class NodeConnection {
         greeting = message;
         loopStreams.retire();
         old.finish();
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         greeted.lag.greeted(message.getPings(), nowNanos);
         if (!sameProcess) {
             movedAtNanos = nowNanos;
@@ -416,7 +421,7 @@ public final class NodeConnection {
         }
         greeting = message;
         state = State.READY;
-        lastReceivedNanos = System.nanoTime();
+        lastReceivedNanos = loop.nanos();
         if (stream != null) {
             answeringAddress.answered(stream.remoteAddress());
             stream.lag.greeted(message.getPings(), lastReceivedNanos);
@@ -480,7 +485,7 @@ public final class NodeConnection {
         boolean ofLoop = loopStreams.has(from);
         if (message.hasGreeting() && ofLoop) {
             // It may be from another process, whose ring and load do not count.
-            loopStreams.greeted(from, message.getGreeting(), System.nanoTime());
+            loopStreams.greeted(from, message.getGreeting(), loop.nanos());
             return;
         }
         if (message.hasGreeting() && state == State.CONNECTING) {
@@ -489,7 +494,7 @@ public final class NodeConnection {
         if (state != State.READY && !ofLoop) {
             return;
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = loop.nanos();
         lastReceivedNanos = nowNanos;
         cost().loadReported(message.getLoad());
         watcher.epochReported(this, message.getEpoch());
@@ -505,7 +510,7 @@ public final class NodeConnection {
             return;
         }
         if (loopStreams.has(from)) {
-            loopStreams.ended(from, System.nanoTime());
+            loopStreams.ended(from, loop.nanos());
             dispatcher.failSent(
                     dispatcher.takeSentOn(from::equals),
                     Failures.ofStream(status, trailers, node(), address, boot()),
@@ -541,13 +546,13 @@ public final class NodeConnection {
 
     /** After a refusal gRPC pauses for a second or longer; a node that has come back meanwhile would go unnoticed. */
     private void knockAgain(PipelineStream opened, long endNanos) {
-        var unused = loop.schedule(
+        loop.schedule(
                 () -> {
                     if (stream != opened || state != State.CONNECTING) {
                         return;
                     }
                     // A node that has accepted the connection is back, and gets the full time for its greeting.
-                    if (System.nanoTime() - endNanos >= 0 && channel.getState(false) != ConnectivityState.READY) {
+                    if (loop.nanos() - endNanos >= 0 && channel.getState(false) != ConnectivityState.READY) {
                         endSecondTry(opened);
                     } else {
                         channel.resetConnectBackoff();

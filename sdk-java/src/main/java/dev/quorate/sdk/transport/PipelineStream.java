@@ -48,15 +48,17 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** The earliest deadline of the operations that were sent since the last message. */
     private long messageDueNanos;
 
-    private long lastMessageNanos = System.nanoTime();
+    private long lastMessageNanos;
     private boolean finished;
-    private long lastDeadlineNanos = System.nanoTime();
+    private long lastDeadlineNanos;
 
     PipelineStream(
             NodeConnection connection, ClientCall<PipelineRequest, PipelineResponse> call, @Nullable Token token) {
         this.connection = connection;
         this.call = call;
         this.token = token;
+        lastMessageNanos = connection.nanos();
+        lastDeadlineNanos = lastMessageNanos;
         lag = connection.newStreamLag(() -> call.sendMessage(PipelineRequest.getDefaultInstance()));
     }
 
@@ -81,7 +83,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** The node answers the operations that it has, and then ends the stream. */
     void finish() {
         finished = true;
-        expectMessageBy(System.nanoTime());
+        expectMessageBy(connection.nanos());
         lag.end();
         call.halfClose();
     }
@@ -170,7 +172,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     @Override
     public void onMessage(PipelineResponse message) {
         call.request(1);
-        lastMessageNanos = System.nanoTime();
+        lastMessageNanos = connection.nanos();
         sentSinceLastMessage = false;
         lag.heard(lastMessageNanos);
         if (message.getPong()) {

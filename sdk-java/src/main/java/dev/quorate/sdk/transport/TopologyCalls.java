@@ -15,40 +15,50 @@ import org.jspecify.annotations.Nullable;
 
 /** Questions for the topology at one address: they need no greeting. */
 final class TopologyCalls {
+    private static final Status OUT_OF_TIME = Status.DEADLINE_EXCEEDED.withDescription("no answer in time");
+
     private final NodeConnection connection;
+    private final ClientLoop loop;
     private final Channel channel;
     private @Nullable Failure lastFailure;
 
-    TopologyCalls(NodeConnection connection, Channel channel) {
+    TopologyCalls(NodeConnection connection, ClientLoop loop, Channel channel) {
         this.connection = connection;
+        this.loop = loop;
         this.channel = channel;
     }
 
     /** @param failedBefore whether gRPC would report an earlier failure at once: then the call waits for a connection, though not for long */
     void fetch(long knownEpoch, long timeoutNanos, boolean failedBefore, TopologyReceiver receiver) {
-        CallOptions options = failedBefore
-                ? CallOptions.DEFAULT
-                        .withWaitForReady()
-                        .withDeadlineAfter(
-                                Math.min(timeoutNanos, NodeConnection.SECOND_TRY_NANOS), TimeUnit.NANOSECONDS)
-                : CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
-        ClientCall<GetTopologyRequest, GetTopologyResponse> call =
-                channel.newCall(TopologyServiceGrpc.getGetTopologyMethod(), options);
-        call.start(new ResponseListener(failedBefore, receiver), connection.headers());
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+        ClientCall<GetTopologyRequest, GetTopologyResponse> call = channel.newCall(
+                TopologyServiceGrpc.getGetTopologyMethod(), failedBefore ? options.withWaitForReady() : options);
+        ResponseListener listener = new ResponseListener(failedBefore, receiver);
+        call.start(listener, connection.headers());
         call.sendMessage(
                 GetTopologyRequest.newBuilder().setKnownEpoch(knownEpoch).build());
         call.halfClose();
         call.request(2);
+        if (failedBefore) {
+            loop.schedule(() -> listener.giveUp(call), NodeConnection.SECOND_TRY_NANOS);
+        }
     }
 
     private final class ResponseListener extends ClientCall.Listener<GetTopologyResponse> {
         private final boolean failedBefore;
         private final TopologyReceiver receiver;
         private @Nullable GetTopologyResponse response;
+        private boolean givenUp;
 
         ResponseListener(boolean failedBefore, TopologyReceiver receiver) {
             this.failedBefore = failedBefore;
             this.receiver = receiver;
+        }
+
+        /** Changes nothing for a call that has ended. */
+        void giveUp(ClientCall<?, ?> call) {
+            givenUp = true;
+            call.cancel("out of time", null);
         }
 
         @Override
@@ -62,12 +72,12 @@ final class TopologyCalls {
                 Failure before = lastFailure;
                 Failure failure = failedBefore && connection.hasFailed() && before != null
                         ? before // still refused: the deadline of the second try says less
-                        : connection.notConnected(status, trailers);
+                        : connection.notConnected(givenUp ? OUT_OF_TIME : status, trailers);
                 lastFailure = failure;
                 receiver.failed(connection, failure);
                 return;
             }
-            connection.heard(System.nanoTime());
+            connection.heard(loop.nanos());
             Ring newer;
             try {
                 newer = response.hasTopology() ? TopologyCodec.toRing(response.getTopology()) : null;

@@ -88,7 +88,7 @@ final class UnaryCall {
 
     private void ended(Status status, Metadata trailers, @Nullable Object response) {
         dispatcher.callEnded();
-        long nowNanos = System.nanoTime();
+        long nowNanos = connection.nanos();
         // The time of a page would make the node look slow to gets and puts.
         boolean timed = !exchange.kind().isPage();
         if (!status.isOk() || response == null) {
