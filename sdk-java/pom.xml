@@ -11,10 +11,6 @@
   <artifactId>quorate-sdk</artifactId>
   <name>Quorate Java SDK</name>
   <description>A client for Quorate, a replicated key-value store.</description>
-  <properties>
-    <!-- Most of the time of these tests is waiting. -->
-    <forkCount>${test.forks}</forkCount>
-  </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <!-- To compile only: programs get the version of quorate-proto, or bring their own. -->
@@ -30,6 +26,8 @@
     <!-- Only Codec.json needs it. -->
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId><scope>test</scope></dependency>
+    <!-- For planted mistakes. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

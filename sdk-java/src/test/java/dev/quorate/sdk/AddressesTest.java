@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members and seeds have the addresses that machines have, and some have none that works. */
@@ -56,11 +57,8 @@ class AddressesTest {
             FakeNode node = cluster.nodes.get(0);
             String address = "kv_1" + node.address().substring(node.address().indexOf(':'));
             HostLookup names = host -> List.of(InetAddress.getByName(host.equals("kv_1") ? "127.0.0.1" : host));
-            try (QuorateClient client = QuorateClient.builder()
-                    .seeds(address)
-                    .requestTimeout(Duration.ofSeconds(20))
-                    .hostLookup(names)
-                    .build()) {
+            try (QuorateClient client =
+                    cluster.builder().seeds(address).hostLookup(names).build()) {
                 assertThat(client.bucket("default").get("k").isPresent()).isFalse();
             }
         }
@@ -87,27 +85,35 @@ class AddressesTest {
         }
     }
 
-    /** The first address takes nobody's connection and refuses none, as a machine that is gone. */
+    /** The first address takes nobody's connection and refuses none, as a machine that is gone. It waits for a real timer of gRPC. */
     @Test
+    @Tag("full")
     void aDeadAddressOfAHostDoesNotHideTheLivingOneBehindIt() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
                 BlackHole dead = new BlackHole("127.0.0.2", port(cluster.nodes.get(0)))) {
             HostLookup twoAddresses = host -> List.of(dead.address(), InetAddress.getByName("127.0.0.1"));
             FakeNode node = cluster.nodes.get(0);
-            try (QuorateClient client = QuorateClient.builder()
+            try (QuorateClient client = cluster.builder()
                     .seeds("twice:" + port(node))
-                    .requestTimeout(Duration.ofSeconds(30))
                     .hostLookup(twoAddresses)
                     .build()) {
-                long began = System.nanoTime();
-                client.bucket("default").get("k");
-                assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(15));
+                assertThat(client.bucket("default").get("k").isPresent()).isFalse();
             }
         }
     }
 
     @Test
+    void eachAddressOfAHostHasOneSecondToAcceptTheConnection() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                QuorateClient client = cluster.client()) {
+            assertThat(new ClientProbe(client).settingsOf(cluster.nodes.get(0)).connectTimeout())
+                    .isEqualTo(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
     void theProxyOfTheJvmIsUsedOnlyWhenAskedFor() throws Exception {
+        FakeCluster cluster = new FakeCluster(1);
         ProxySelector before = ProxySelector.getDefault();
         List<URI> asked = java.util.Collections.synchronizedList(new ArrayList<>());
         ProxySelector.setDefault(new ProxySelector() {
@@ -120,7 +126,7 @@ class AddressesTest {
             @Override
             public void connectFailed(URI target, SocketAddress proxy, IOException failure) {}
         });
-        try (FakeCluster cluster = new FakeCluster(1)) {
+        try (cluster) {
             try (QuorateClient client = cluster.client()) {
                 client.bucket("default").get("k");
                 assertThat(asked).isEmpty();

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -86,10 +87,13 @@ class BoundsTest {
             WriteOptions hurried = WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));
 
             CompletableFuture<Map<String, Outcome<byte[]>>> outcomes =
-                    CompletableFuture.supplyAsync(() -> bucket.multiPut(values, hurried));
-            while (!outcomes.isDone()) {
+                    inBackground(() -> bucket.multiPut(values, hurried));
+            cluster.time.awaitWaitOf(Duration.ofSeconds(2));
+
+            for (int i = 0; i < 10; i++) {
                 bucket.get("another thread's");
             }
+            cluster.time.advance(Duration.ofSeconds(2));
 
             assertThat(outcomes.join().values().stream().filter(outcome -> !outcome.isOk()))
                     .hasSize(1);
@@ -103,7 +107,10 @@ class BoundsTest {
         try (FakeCluster cluster = new FakeCluster(1);
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");
+            CompletableFuture<Void> attached = new CompletableFuture<>();
+            cluster.nodes.get(0).reaction = request -> new FakeNode.Reaction.Delay(attached);
             CompletableFuture<Versioned<byte[]>> nested = bucket.getAsync("k").thenApply(answer -> bucket.get("k"));
+            attached.complete(null);
 
             assertThatThrownBy(nested::join).hasMessageContaining("use the Async methods");
         }

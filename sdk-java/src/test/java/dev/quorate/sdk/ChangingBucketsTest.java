@@ -1,7 +1,6 @@
 package dev.quorate.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,7 +42,7 @@ class ChangingBucketsTest {
         for (int id = 2; id <= 3; id++) {
             cluster.buckets.put("carts", id);
             cluster.changeRing();
-            await().untilAsserted(() -> {
+            cluster.time.passes().untilAsserted(() -> {
                 for (int i = 0; i < 10; i++) {
                     assertThat(carts.get("k" + i).report().coordinator()).isEqualTo(cluster.owner("carts", "k" + i).id);
                 }

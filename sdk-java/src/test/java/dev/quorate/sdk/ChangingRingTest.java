@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Nodes come and go while a client works. */
 class ChangingRingTest {
     private static final int KEYS = 200;
+    private static final Duration BETWEEN_REFRESHES = Duration.ofMillis(200);
+
+    /** The client may ask for the new ring at once. */
+    private static void changeRing(FakeCluster cluster) {
+        cluster.time.advance(BETWEEN_REFRESHES);
+        cluster.changeRing();
+    }
 
     private static void readAll(Bucket<String> bucket) {
         for (int i = 0; i < KEYS; i++) {
@@ -35,7 +43,7 @@ class ChangingRingTest {
                 readAll(bucket);
                 FakeNode joined = cluster.add("n3");
                 assertThat(ownersOfAll(bucket)).noneMatch(owner -> owner.startsWith("n3 "));
-                cluster.changeRing();
+                changeRing(cluster);
 
                 await().untilAsserted(() -> assertThat(ownersOfAll(bucket)).anyMatch(owner -> owner.startsWith("n3 ")));
                 await().untilAsserted(() -> {
@@ -64,6 +72,7 @@ class ChangingRingTest {
                 bucket.put("k", "v");
                 cluster.rowWidth = 3;
                 cluster.epoch = 2;
+                cluster.time.advance(BETWEEN_REFRESHES);
                 await().untilAsserted(() -> {
                     assertThat(bucket.get("k").value()).isEqualTo("v");
                     assertThat(bucket.owners("k")).hasSize(3);
@@ -80,45 +89,50 @@ class ChangingRingTest {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k0", "v");
             AtomicBoolean stop = new AtomicBoolean();
-            AtomicInteger done = new AtomicInteger();
+            AtomicIntegerArray done = new AtomicIntegerArray(4);
             ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
-            List<CompletableFuture<Void>> workers = IntStream.range(0, 4)
-                    .mapToObj(worker -> CompletableFuture.runAsync(() -> {
+            List<CompletableFuture<Integer>> workers = IntStream.range(0, done.length())
+                    .mapToObj(worker -> inBackground(() -> {
                         for (int i = 0; !stop.get(); i++) {
                             String key = "k" + worker + "-" + i % KEYS;
                             try {
                                 bucket.put(key, "v" + i);
                                 assertThat(bucket.get(key).value()).isEqualTo("v" + i);
-                                done.incrementAndGet();
+
                             } catch (RuntimeException | AssertionError failure) {
                                 failures.add(failure);
                             }
+                            done.incrementAndGet(worker);
                         }
+                        return worker;
                     }))
                     .toList();
             for (int round = 4; round <= 6; round++) {
                 FakeNode joined = cluster.add("n" + round);
-                cluster.changeRing();
+                changeRing(cluster);
                 await().until(() -> !joined.received.isEmpty());
                 FakeNode leaving = cluster.nodes.get(0);
                 cluster.remove(leaving);
-                cluster.changeRing();
+                changeRing(cluster);
                 await("the client knows")
                         .until(() ->
                                 ownersOfAll(bucket).stream().noneMatch(owner -> owner.startsWith(leaving.id + " ")));
-                await("what was sent under the old ring is answered").until(() -> {
-                    leaving.received.clear();
-                    Thread.sleep(100);
-                    return leaving.received.isEmpty();
-                });
+                awaitRoundsOfEach(done, 1); // what was sent under the old ring is answered
                 leaving.kill();
+                // The loss makes the client ask for the ring, which must not hold up the next change.
+                await().until(() -> !new ClientProbe(client).has(leaving.address(), Node::isConnected));
             }
-            int before = done.get();
-            await().until(() -> done.get() > before + 100 || !failures.isEmpty());
+            awaitRoundsOfEach(done, 25);
             stop.set(true);
             workers.forEach(CompletableFuture::join);
             assertThat(failures).isEmpty();
         }
+    }
+
+    private static void awaitRoundsOfEach(AtomicIntegerArray done, int rounds) {
+        int[] before = IntStream.range(0, done.length()).map(done::get).toArray();
+        await().until(() ->
+                IntStream.range(0, done.length()).allMatch(worker -> done.get(worker) >= before[worker] + rounds));
     }
 
     @Test
@@ -129,20 +143,21 @@ class ChangingRingTest {
             bucket.put("k", "v");
             FakeNode node = cluster.nodes.get(0);
             int before = node.topologiesAsked.get();
-            long began = System.nanoTime();
+
             for (int change = 0; change < 100; change++) {
                 cluster.epoch++;
-                node.tellEpoch();
-                Thread.sleep(10);
+                bucket.get("k"); // its answer has the epoch
+                cluster.time.advance(Duration.ofMillis(10));
             }
-            long millis = (System.nanoTime() - began) / 1_000_000;
-            assertThat((long) node.topologiesAsked.get() - before).isBetween(1L, millis / 200 + 1);
+            assertThat(node.topologiesAsked.get() - before).isBetween(1, 5);
 
             cluster.rowWidth = 1;
             FakeNode second = cluster.add("n2");
             cluster.epoch++;
             node.tellEpoch();
-            await("the last change is not missed")
+            cluster.time
+                    .passes()
+                    .alias("the last change is not missed")
                     .until(() -> IntStream.range(0, KEYS)
                             .anyMatch(i -> bucket.owners("k" + i).get(0).startsWith(second.id)));
         }
@@ -160,8 +175,16 @@ class ChangingRingTest {
                 FakeNode leaving = cluster.nodes.get(2);
                 cluster.remove(leaving);
                 cluster.rowWidth = 2;
-                cluster.changeRing();
-                await().atMost(Duration.ofSeconds(60)).until(() -> leaving.openStreams() == 0);
+                changeRing(cluster);
+                await().until(() -> bucket.owners("k").size() == 2);
+
+                // The first upkeep after five seconds.
+                ClientProbe probe = new ClientProbe(client);
+                cluster.time.assertHappensAfter(
+                        Duration.ofMillis(5500).minus(BETWEEN_REFRESHES),
+                        () -> !probe.has(leaving.address(), any -> true));
+
+                await().until(() -> leaving.openStreams() == 0);
                 assertThat(cluster.nodes).allMatch(node -> node.openStreams() == 1);
             }
         }

@@ -1,12 +1,12 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.sdk.QuorateException.Reason;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class ClosingTest {
@@ -14,15 +14,6 @@ class ClosingTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("quorate-client"))
                 .count();
-    }
-
-    private static QuorateException failureOf(CompletableFuture<?> future) {
-        try {
-            Object answer = future.join();
-            throw new AssertionError("answered with " + answer);
-        } catch (CompletionException failure) {
-            return (QuorateException) failure.getCause();
-        }
     }
 
     @Test
@@ -70,8 +61,12 @@ class ClosingTest {
     void aCallbackMayCloseTheClient() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             QuorateClient client = cluster.client();
+            CompletableFuture<Void> attached = new CompletableFuture<>();
+            cluster.nodes.get(0).reaction = request -> new FakeNode.Reaction.Delay(attached);
             CompletableFuture<Void> closed =
                     client.bucket("default").getAsync("k").thenAccept(answer -> client.close());
+            attached.complete(null);
+
             closed.join();
             await().until(() -> clientThreads() == 0);
         }

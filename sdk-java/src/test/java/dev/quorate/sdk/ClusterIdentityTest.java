@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** One client, one cluster: what is meant for it never reaches another that answers at one of its addresses. */
@@ -25,9 +26,8 @@ class ClusterIdentityTest {
         try (FakeCluster meant = new FakeCluster(2, "meant");
                 FakeCluster other = new FakeCluster(1, "other")) {
             for (int start = 0; start < 10; start++) {
-                try (QuorateClient client = QuorateClient.builder()
+                try (QuorateClient client = meant.builder()
                         .seeds(other.seeds() + "," + meant.seeds())
-                        .requestTimeout(Duration.ofSeconds(20))
                         .build()) {
                     write(client, 5);
                 }
@@ -41,11 +41,14 @@ class ClusterIdentityTest {
     void aStrangerThatAnswersFirstIsNotMeant() throws Exception {
         try (FakeCluster meant = new FakeCluster(2, "meant");
                 FakeCluster other = new FakeCluster(1, "other")) {
-            meant.nodes.forEach(node -> node.topologyDelay = Duration.ofMillis(300));
-            try (QuorateClient client = QuorateClient.builder()
-                    .seeds(other.seeds() + "," + meant.seeds())
-                    .requestTimeout(Duration.ofSeconds(20))
-                    .build()) {
+            CompletableFuture<Void> started = new CompletableFuture<>();
+            meant.nodes.forEach(node -> node.tellsTopologyAfter = started);
+            try (QuorateClient client =
+                    meant.builder().seeds(other.seeds() + "," + meant.seeds()).build()) {
+                new ClientProbe(client).awaitNode(other.seeds(), Node::hasAnswered);
+                meant.time.advance(Duration.ofMillis(999));
+                started.complete(null);
+
                 write(client, 5);
             }
             assertThat(other.nodes.get(0).received).isEmpty();
@@ -57,9 +60,8 @@ class ClusterIdentityTest {
         try (FakeCluster first = new FakeCluster(1, "first");
                 FakeCluster second = new FakeCluster(1, "second")) {
             for (int start = 0; start < 5; start++) {
-                try (QuorateClient client = QuorateClient.builder()
+                try (QuorateClient client = first.builder()
                         .seeds(List.of(first.seeds(), second.seeds()))
-                        .requestTimeout(Duration.ofSeconds(20))
                         .build()) {
                     write(client, 5);
                 }
@@ -72,10 +74,7 @@ class ClusterIdentityTest {
     void aSeedThatAnotherClusterTookOverIsRefusedByBothNames() throws Exception {
         try (FakeCluster first = new FakeCluster(1, "first");
                 FakeCluster second = new FakeCluster(1, "second");
-                QuorateClient client = QuorateClient.builder()
-                        .seeds(first.seeds() + "," + second.seeds())
-                        .requestTimeout(Duration.ofSeconds(20))
-                        .build()) {
+                QuorateClient client = first.client(first.builder().seeds(first.seeds() + "," + second.seeds()))) {
             write(client, 5);
             first.nodes.get(0).kill();
             Bucket<String> bucket = client.bucket("default", Codec.utf8());

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +11,7 @@ import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes of one key that wait behind a first one. */
-class CombinedWritesTest {
+class CombinedWritesTest implements Closeable {
     private static final byte[] KEY = "k".getBytes(UTF_8);
     private static final Reaction SERVE = new Reaction.Serve();
 
@@ -41,26 +43,25 @@ class CombinedWritesTest {
     private volatile Function<String, Reaction> reaction = sent -> SERVE;
 
     @AfterEach
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
         client.close();
         cluster.close();
     }
 
     private <A> A behindAPut(Supplier<A> writes) {
         cluster.level = 7;
-        client = cluster.builder()
-                .listener(new RequestListener() {
-                    @Override
-                    public void attemptFailed(Request request, QuorateException.Attempt attempt) {
-                        heard.add("attempt failed");
-                    }
+        client = cluster.client(cluster.builder().listener(new RequestListener() {
+            @Override
+            public void attemptFailed(Request request, QuorateException.Attempt attempt) {
+                heard.add("attempt failed");
+            }
 
-                    @Override
-                    public void completed(Request request, Duration latency, int attempts, QuorateException failure) {
-                        heard.add("completed after " + attempts);
-                    }
-                })
-                .build();
+            @Override
+            public void completed(Request request, Duration latency, int attempts, QuorateException failure) {
+                heard.add("completed after " + attempts);
+            }
+        }));
         bucket = client.bucket("default", Codec.utf8());
         CompletableFuture<Void> allWait = new CompletableFuture<>();
         node.reaction = request -> {
@@ -76,9 +77,7 @@ class CombinedWritesTest {
         first = bucket.putAsync(KEY, "first");
         await().until(() -> node.count("put") == 1);
         A started = writes.get();
-        // The loop starts calls in their order, so all wait in the lane once this one has expired.
-        failureOf(bucket.getAsync(KEY, ReadOptions.DEFAULT.withTimeout(Duration.ofNanos(1))));
-        heard.clear();
+        cluster.time.advance(Duration.ZERO); // the loop has started them, so all wait in the lane
         allWait.complete(null);
         return started;
     }
@@ -105,12 +104,6 @@ class CombinedWritesTest {
                                 .collect(Collectors.joining());
             default -> operation.getOpCase().name();
         };
-    }
-
-    private static QuorateException failureOf(CompletableFuture<?> call) {
-        Throwable failure = call.handle((answer, thrown) -> thrown).join();
-        assertThat(failure).isInstanceOf(QuorateException.class);
-        return (QuorateException) failure;
     }
 
     @Test
@@ -220,9 +213,8 @@ class CombinedWritesTest {
     void allPutsShareAnUnknownOutcomeAndTheirListenersHearOfIt() {
         reaction = sent -> sent.equals("b") ? FakeNode.refuse(Code.INTERNAL, "INTERNAL") : SERVE;
 
-        List<QuorateException> failures = behindAPut(() -> puts("a", "b")).stream()
-                .map(CombinedWritesTest::failureOf)
-                .toList();
+        List<QuorateException> failures =
+                behindAPut(() -> puts("a", "b")).stream().map(Calls::failureOf).toList();
 
         assertThat(failures).allMatch(QuorateException::outcomeUnknown).doesNotHaveDuplicates();
         assertThat(heard).filteredOn("attempt failed"::equals).hasSize(2);
@@ -236,9 +228,13 @@ class CombinedWritesTest {
         WriteOptions hurried = WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(3));
 
         var puts = behindAPut(() -> List.of(bucket.putAsync(KEY, "a", hurried), bucket.putAsync(KEY, "b", hurried)));
+        await().until(() -> node.count("put") == 2);
+
+        cluster.time.assertHappensAfter(
+                Duration.ofSeconds(3), () -> puts.stream().anyMatch(CompletableFuture::isDone));
 
         assertThat(puts)
-                .map(CombinedWritesTest::failureOf)
+                .map(Calls::failureOf)
                 .allMatch(failure -> failure.reason() == Reason.DEADLINE && failure.outcomeUnknown());
         bucket.put("k", "c");
         assertThat(sent()).containsExactly("first", "b", "c");
@@ -253,7 +249,7 @@ class CombinedWritesTest {
         client.close();
 
         assertThat(adds)
-                .map(CombinedWritesTest::failureOf)
+                .map(Calls::failureOf)
                 .allMatch(failure -> failure.reason() == Reason.CLIENT_CLOSED && failure.outcomeUnknown());
     }
 
@@ -311,7 +307,7 @@ class CombinedWritesTest {
 
         var adds = behindAPut(() -> List.of(add("a"), add("b")));
 
-        assertThat(adds).map(CombinedWritesTest::failureOf).allMatch(failure -> failure.reason() == Reason.OVERLOADED);
+        assertThat(adds).map(Calls::failureOf).allMatch(failure -> failure.reason() == Reason.OVERLOADED);
         assertThat(sent()).containsOnly("first", "+ab");
     }
 }

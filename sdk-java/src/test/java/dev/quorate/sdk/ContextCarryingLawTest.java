@@ -58,6 +58,7 @@ class ContextCarryingLawTest {
         }
         for (int step = 0; step < STEPS; step++) {
             cluster.replicates = random.nextInt(3) == 0;
+            cluster.coordinateOnlyAt(cluster.nodes.get(random.nextInt(3)));
             int client = random.nextInt(3);
             Bucket<String> bucket = buckets.get(client);
             String value = "c" + client + "s" + step;

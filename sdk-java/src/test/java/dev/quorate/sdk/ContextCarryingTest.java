@@ -56,8 +56,10 @@ class ContextCarryingTest {
                     false; // every coordinator sees only what it was sent: contexts alone must order the writes
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (int i = 0; i < 30; i++) {
+                apart.coordinateOnlyAt(apart.nodes.get(i % 3));
                 bucket.put("k", "v" + i);
             }
+
             FakeStore merged = new FakeStore();
             for (FakeNode node : apart.nodes) {
                 merged.merge(new FakeStore.ObjectKey("default", ByteString.copyFromUtf8("k")), node.store);

@@ -38,7 +38,7 @@ class DatacenterTest {
 
     @Test
     void onlyALocalQuorumFailsWithItsDatacenter() {
-        try (QuorateClient client = cluster.builder().datacenter("west").build()) {
+        try (QuorateClient client = cluster.client(cluster.builder().datacenter("west"))) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put(Codec.utf8().encode("k"), "v", WRITE);
             cluster.node("n3").kill();

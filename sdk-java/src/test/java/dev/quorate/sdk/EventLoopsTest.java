@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -56,9 +57,8 @@ class EventLoopsTest {
     @Test
     void behindAProxyTheFurtherStreamsEndAndCarryNothing() {
         node.ignoresSourcePorts = true;
-        node.restart(true);
 
-        await().until(() -> readAll() && node.streamsOpened() > LOOPS);
+        cluster.time.passes().until(() -> readAll() && node.streamsOpened() > LOOPS);
 
         await().until(() -> node.openStreams() == 1);
         assertThat(readAll()).isTrue();
@@ -76,16 +76,15 @@ class EventLoopsTest {
         node.reaction = request -> new FakeNode.Reaction.ServeInSilence();
         CompletableFuture<Versioned<String>> write = bucket.putAsync(
                 key.getBytes(StandardCharsets.UTF_8), "v", WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(1)));
-        await().pollDelay(Duration.ZERO).until(() -> !node.store.values(key).isEmpty());
+        await().until(() -> !node.store.values(key).isEmpty());
 
         node.reaction = request -> FakeNode.refuse(com.google.rpc.Code.UNAVAILABLE, "NODE_DRAINING");
         node.stopLoop(stopped);
 
-        assertThat(write)
-                .failsWithin(Duration.ofSeconds(30))
-                .withThrowableThat()
-                .havingCause()
-                .matches(failure -> ((QuorateException) failure).outcomeUnknown());
+        await("the client has retired the further streams").until(() -> node.openStreams() <= 1);
+        cluster.time.advance(Duration.ofSeconds(1));
+
+        assertThat(failureOf(write).outcomeUnknown()).isTrue();
     }
 
     @Test
@@ -95,7 +94,9 @@ class EventLoopsTest {
         node.loops = 2;
         node.restart(true);
 
-        await().ignoreExceptions().until(() -> readAll() && node.openStreams() == 2);
+        await().until(() -> client.counters().connectionsLost() == 1);
+
+        cluster.time.passes().until(() -> readAll() && node.openStreams() == 2);
     }
 
     @Test
@@ -121,7 +122,14 @@ class EventLoopsTest {
                 near.withholdPongs();
                 near.reaction = request -> new FakeNode.Reaction.Silence();
 
-                assertThat(ofTwo.get(key).report().coordinator()).isEqualTo("n2");
+                new ClientProbe(patient).awaitGreeting(two.node("n2"));
+                CompletableFuture<Versioned<byte[]>> read = ofTwo.getAsync(key);
+
+                // The next ping leaves after 100 ms.
+                two.time.assertHappensAfter(
+                        Duration.ofMillis(125), () -> patient.counters().retries() == 1);
+
+                assertThat(read.join().report().coordinator()).isEqualTo("n2");
             }
         }
     }

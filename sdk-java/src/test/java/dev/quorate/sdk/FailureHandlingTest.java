@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -7,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.quorate.sdk.QuorateException.Reason;
+import dev.quorate.testing.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -23,8 +25,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that refuse, fall silent, break, restart or belong to somebody else. */
 class FailureHandlingTest {
+    /** For so long a call waits at an address that has refused the client before. */
+    static final Duration SECOND_TRY = Duration.ofMillis(500);
+
     private static QuorateClient client(FakeCluster cluster, Transport transport) {
-        return cluster.builder().transport(transport).build();
+        return cluster.client(cluster.builder().transport(transport));
     }
 
     private static QuorateException failure(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
@@ -215,7 +220,8 @@ class FailureHandlingTest {
                 .start();
         try (QuorateClient client = QuorateClient.builder()
                 .seeds("127.0.0.1:" + other.getPort())
-                .requestTimeout(Duration.ofSeconds(20))
+                .time(new ManualTime())
+                .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
                 .build()) {
             assertThat(failure(() -> client.bucket("default").get("k")))
                     .hasMessageContaining("127.0.0.1:" + other.getPort() + ": not a client port of a node");
@@ -274,9 +280,8 @@ class FailureHandlingTest {
     @EnumSource
     void errorsCarryTheNodesWordsReasonNumbersAndAddress(Transport transport) throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
-                // The lack of retries ends the call, so it needs no short timeout that the first answer could miss.
                 QuorateClient client =
-                        cluster.builder().transport(transport).retryReserve(1).build()) {
+                        cluster.client(cluster.builder().transport(transport).retryReserve(1))) {
             cluster.nodes.get(0).reaction = request -> new FakeNode.Reaction.Refuse(FakeNode.status(
                     Code.UNAVAILABLE,
                     "QUORUM_NOT_MET",
@@ -335,18 +340,24 @@ class FailureHandlingTest {
     @Test
     void aReadAtASilentNodeIsAnsweredByAnotherAndTheSilentOneIsAvoided() throws Exception {
         try (FakeCluster cluster = new FakeCluster(2);
-                QuorateClient client = cluster.builder()
-                        .attemptTimeout(Duration.ofMillis(50))
-                        .requestTimeout(Duration.ofSeconds(10))
-                        .build()) {
+                QuorateClient client =
+                        cluster.builder().attemptTimeout(Duration.ofMillis(50)).build()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
-            FakeNode silent = cluster.nodes.get(0);
+            cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
+            FakeNode silent = cluster.owner("k");
             silent.reaction = request -> new FakeNode.Reaction.Silence();
+            CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+            await().until(() -> silent.count("get") == 1);
+
+            cluster.time.assertHappensAfter(
+                    Duration.ofMillis(50), () -> client.counters().retries() == 1);
+
+            assertThat(read.join().value()).isEqualTo("v");
             for (int i = 0; i < 20; i++) {
                 assertThat(bucket.get("k").value()).isEqualTo("v");
             }
-            assertThat(silent.count("get")).isLessThan(20);
+            assertThat(silent.count("get")).isOne();
         }
     }
 
@@ -358,9 +369,13 @@ class FailureHandlingTest {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
             cluster.nodes.get(0).reaction = request -> new FakeNode.Reaction.Silence();
-            cluster.nodes.get(1).reaction = request -> new FakeNode.Reaction.Delay(Duration.ofMillis(300));
+            cluster.nodes.get(1).reaction =
+                    request -> new FakeNode.Reaction.Delay(cluster.time.after(Duration.ofMillis(300)));
+
             for (int i = 0; i < 5; i++) {
-                assertThat(bucket.get("k").value()).isEqualTo("v");
+                CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+                cluster.time.passesBy(Duration.ofMillis(25)).until(read::isDone);
+                assertThat(read.join().value()).isEqualTo("v");
             }
         }
     }
@@ -372,6 +387,9 @@ class FailureHandlingTest {
                         cluster.builder().attemptTimeout(Duration.ofMillis(500)).build()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
+            cluster.nodes.stream()
+                    .filter(node -> bucket.owners("k").contains(node.id + " " + node.address()))
+                    .forEach(new ClientProbe(client)::awaitGreeting);
             AtomicInteger reads = new AtomicInteger();
             cluster.nodes.forEach(node -> node.reaction = request -> switch (reads.incrementAndGet()) {
                 case 1, 2, 3 -> new FakeNode.Reaction.Silence();
@@ -379,7 +397,14 @@ class FailureHandlingTest {
                 default -> new FakeNode.Reaction.Serve();
             });
 
-            assertThat(bucket.get("k").value()).isEqualTo("v");
+            CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+            for (int attempts : List.of(1, 2, 3, 4)) {
+                await().until(() -> reads.get() >= attempts
+                        && (attempts < 4 || client.counters().connectionsLost() > 0));
+                cluster.time.advanceUntil(() -> client.counters().retries() >= attempts, Duration.ofSeconds(5));
+            }
+
+            assertThat(read.join().value()).isEqualTo("v");
         }
     }
 
@@ -394,61 +419,70 @@ class FailureHandlingTest {
             await().until(() -> failure(() -> bucket.get("k")).reason() == Reason.CONNECT_FAILED);
             node.greets = false;
             node.restart(true);
-            await().pollInterval(Duration.ofMillis(5)).until(() -> node.openStreams() > 0);
+            CompletableFuture<?> read =
+                    bucket.getAsync(Bucket.utf8("k"), ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(1)));
+            await().until(() -> node.openStreams() > 0);
 
-            ReadOptions oneSecond = ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(1));
-            assertThat(failure(() -> bucket.get("k", oneSecond)).reason()).isEqualTo(Reason.DEADLINE);
+            cluster.time.assertHappensAfter(Duration.ofSeconds(1), read::isDone);
+
+            assertThat(failureOf(read).reason()).isEqualTo(Reason.DEADLINE);
         }
     }
 
     @Test
-    void aBlackHoleAmongTheSeedsDelaysNobody() throws Exception {
+    void aBlackHoleAmongTheSeedsDelaysTheFirstCallByOneSecond() throws Exception {
         try (ServerSocket blackHole = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
                 FakeCluster cluster = new FakeCluster(1);
-                QuorateClient client = QuorateClient.builder()
+                QuorateClient client = cluster.builder()
                         .seeds("127.0.0.1:" + blackHole.getLocalPort() + "," + cluster.seeds())
-                        .requestTimeout(Duration.ofSeconds(20))
                         .build()) {
-            client.bucket("default", Codec.utf8()).put("k", "v");
-            assertThat(client.bucket("default", Codec.utf8()).get("k").value()).isEqualTo("v");
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            new ClientProbe(client).awaitNode(cluster.seeds(), Node::hasAnswered);
+            CompletableFuture<?> put = bucket.putAsync("k", "v");
+
+            cluster.time.assertHappensAfter(
+                    Duration.ofSeconds(1), () -> !bucket.owners("k").isEmpty());
+
+            put.join();
+            assertThat(bucket.get("k").value()).isEqualTo("v");
         }
     }
 
     /** Half of the seeds are not most of them, but all that a call which must end soon can wait for. */
     @Test
     void aHurriedFirstCallMakesDoWithTheSeedsThatAnswered() throws Exception {
-        ReadOptions hurried = ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(900));
         try (ServerSocket blackHole = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
-                FakeCluster cluster = new FakeCluster(1)) {
-            // Half of that time may be too short for a busy machine, though not every time.
-            await().ignoreExceptions().until(() -> {
-                try (QuorateClient client = QuorateClient.builder()
+                FakeCluster cluster = new FakeCluster(1);
+                QuorateClient client = cluster.builder()
                         .seeds("127.0.0.1:" + blackHole.getLocalPort() + "," + cluster.seeds())
-                        .requestTimeout(Duration.ofSeconds(20))
                         .build()) {
-                    return !client.bucket("default")
-                            .get("k".getBytes(), hurried)
-                            .isPresent();
-                }
-            });
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            new ClientProbe(client).awaitNode(cluster.seeds(), Node::hasAnswered);
+            CompletableFuture<Versioned<String>> read =
+                    bucket.getAsync(Bucket.utf8("k"), ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(900)));
+
+            cluster.time.assertHappensAfter(
+                    Duration.ofMillis(450), () -> !bucket.owners("k").isEmpty());
+
+            assertThat(read.join().isPresent()).isFalse();
         }
     }
 
     @Test
     void aBlackHoleAloneEndsInTheDeadline() throws Exception {
+        ManualTime time = new ManualTime();
         try (ServerSocket blackHole = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
                 QuorateClient client = QuorateClient.builder()
                         .seeds("127.0.0.1:" + blackHole.getLocalPort())
-                        .requestTimeout(Duration.ofMillis(300))
+                        .time(time)
+                        .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
                         .build()) {
-            Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            long start = System.nanoTime();
+            CompletableFuture<?> put = client.bucket("default", Codec.utf8()).putAsync("k", "v");
 
-            QuorateException failure = failure(() -> bucket.put("k", "v"));
+            time.assertHappensAfter(QuorateClient.LONGEST_TIMEOUT, put::isDone);
 
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
-            assertThat(failure.outcomeUnknown()).as("nothing was sent").isFalse();
-            assertThat(failure).hasMessageContaining("127.0.0.1:" + blackHole.getLocalPort());
+            assertThat(failureOf(put).outcomeUnknown()).as("nothing was sent").isFalse();
+            assertThat(failureOf(put)).hasMessageContaining("127.0.0.1:" + blackHole.getLocalPort());
         }
     }
 
@@ -460,34 +494,35 @@ class FailureHandlingTest {
             bucket.put("warm", "up");
             cluster.nodes.get(0).reaction = request -> new FakeNode.Reaction.Silence();
 
-            QuorateException failure = failure(
-                    () -> bucket.put("k".getBytes(), "v", WriteOptions.DEFAULT.withTimeout(Duration.ofMillis(200))));
+            CompletableFuture<?> put =
+                    bucket.putAsync("k".getBytes(), "v", WriteOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
+            await().until(() -> writes(cluster).size() == 2);
+
+            cluster.time.assertHappensAfter(Duration.ofMillis(200), put::isDone);
+
+            QuorateException failure = failureOf(put);
 
             assertThat(failure.reason()).isEqualTo(Reason.DEADLINE);
             assertThat(failure.outcomeUnknown()).isTrue();
             assertThat(failure)
-                    .hasMessageContaining("n1 " + cluster.nodes.get(0).address() + ": no answer after");
+                    .hasMessageContaining("n1 " + cluster.nodes.get(0).address() + ": no answer after 200 ms");
         }
     }
 
     @Test
     void nobodyListeningIsSaidAtOnceWithAddressAndCause() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            port = free.getLocalPort();
-        }
+        String address = "127.0.0.1:" + FreePorts.next();
+        ManualTime time = new ManualTime();
         try (QuorateClient client = QuorateClient.builder()
-                .seeds("127.0.0.1:" + port)
-                .requestTimeout(Duration.ofSeconds(30))
+                .seeds(address)
+                .time(time)
+                .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
                 .build()) {
-            Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            long start = System.nanoTime();
+            CompletableFuture<?> read = client.bucket("default").getAsync("k");
+            time.advance(SECOND_TRY);
 
-            QuorateException failure = failure(() -> bucket.get("k"));
-
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
-            assertThat(failure.reason()).isEqualTo(Reason.CONNECT_FAILED);
-            assertThat(failure).hasMessage("no node could be reached (127.0.0.1:" + port + ": connection refused)");
+            assertThat(failureOf(read).reason()).isEqualTo(Reason.CONNECT_FAILED);
+            assertThat(failureOf(read)).hasMessage("no node could be reached (" + address + ": connection refused)");
         }
     }
 
@@ -498,7 +533,9 @@ class FailureHandlingTest {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
             cluster.nodes.get(0).restart(true);
-            await().untilAsserted(() -> assertThat(bucket.get("k").value()).isEqualTo("v"));
+            await().until(() -> client.counters().connectionsLost() > 0);
+
+            assertThat(bucket.get("k").value()).isEqualTo("v");
             assertThat(client.counters().connectionsLost()).isEqualTo(1);
         }
     }
@@ -575,7 +612,10 @@ class FailureHandlingTest {
                 failedAttempts.clear();
                 long retries = client.counters().retries();
                 try (ServerSocket mute = owner.sayGoodbye()) {
-                    assertThat(bucket.get("k").value()).isEqualTo("v");
+                    new ClientProbe(client).awaitGoodbye(owner);
+                    CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+                    cluster.time.assertHappensAfter(Duration.ofMillis(300), () -> !failedAttempts.isEmpty());
+                    assertThat(read.join().value()).isEqualTo("v");
                     assertThat(mute.isBound()).isTrue();
                 }
                 assertThat(failedAttempts).hasSize(1);
@@ -612,7 +652,9 @@ class FailureHandlingTest {
             try (QuorateClient client = cluster.client()) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 for (int i = 0; i < 2; i++) {
-                    QuorateException failure = failure(() -> bucket.put("k", "v"));
+                    CompletableFuture<?> put = bucket.putAsync("k", "v");
+                    cluster.time.advance(SECOND_TRY);
+                    QuorateException failure = failureOf(put);
                     assertThat(failure.reason()).isEqualTo(Reason.CONNECT_FAILED);
                     assertThat(failure).hasMessageContaining("connection refused");
                 }
@@ -627,7 +669,7 @@ class FailureHandlingTest {
     @Test
     void theRetryBudgetBoundsTheLoadOnAClusterInTrouble() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
-                QuorateClient client = cluster.builder().retryReserve(10).build()) {
+                QuorateClient client = cluster.client(cluster.builder().retryReserve(10))) {
             cluster.nodes.get(0).reaction = request -> FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED");
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             IntStream.range(0, 300)

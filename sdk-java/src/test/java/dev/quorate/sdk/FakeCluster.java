@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import com.google.protobuf.ByteString;
+import com.google.rpc.Code;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.sdk.routing.KeySlots;
@@ -12,16 +13,24 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.awaitility.Awaitility;
 
 /** Real gRPC servers on the loopback with the semantics of the store and none of its durability. Every node owns every slot. */
 final class FakeCluster implements AutoCloseable {
     static final int LOG2_SLOTS = 6;
 
-    static {
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
-    }
+    private static final long BETWEEN_LOOKS_MILLIS = 5;
+
+    /** Of all clients of this cluster. */
+    final ManualTime time = new ManualTime();
+
+    /** Where nothing listens any more. */
+    final Set<String> deadAddresses = ConcurrentHashMap.newKeySet();
+
+    private final ScheduledExecutorService pauseSkippers = Executors.newSingleThreadScheduledExecutor();
 
     final String clusterId;
     final UnaryOperator<NettyServerBuilder> security;
@@ -103,6 +112,13 @@ final class FakeCluster implements AutoCloseable {
         former.forEach(FakeNode::tellEpoch);
     }
 
+    /** The other nodes refuse each call in a way that sends the client on at once. */
+    void coordinateOnlyAt(FakeNode coordinator) {
+        nodes.forEach(node -> node.reaction = request -> node == coordinator
+                ? new FakeNode.Reaction.Serve()
+                : FakeNode.refuse(Code.UNAVAILABLE, "NODE_DRAINING"));
+    }
+
     FakeNode node(String id) {
         return nodes.stream().filter(node -> node.id.equals(id)).findFirst().orElseThrow();
     }
@@ -112,13 +128,25 @@ final class FakeCluster implements AutoCloseable {
     }
 
     QuorateClient client() {
-        return builder().build();
+        return client(builder());
     }
 
-    /** Patient, since a busy machine is not what is tested; tests of time limits set their own. */
+    /** Unlike {@code builder.build()}, this lets a {@link PauseSkipper} move the clock. */
+    QuorateClient client(QuorateClient.Builder builder) {
+        QuorateClient client = builder.build();
+        var unused = pauseSkippers.scheduleWithFixedDelay(
+                new PauseSkipper(client, time, deadAddresses)::look,
+                BETWEEN_LOOKS_MILLIS,
+                BETWEEN_LOOKS_MILLIS,
+                TimeUnit.MILLISECONDS);
+        return client;
+    }
+
+    /** Its clock stands still. The timeouts are long all the same, because gRPC measures them on the real clock for unary calls. */
     QuorateClient.Builder builder() {
         return QuorateClient.builder()
                 .seeds(seeds())
+                .time(time)
                 .requestTimeout(Duration.ofSeconds(20))
                 .attemptTimeout(Duration.ofSeconds(10));
     }
@@ -200,6 +228,7 @@ final class FakeCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        pauseSkippers.shutdownNow();
         nodes.forEach(FakeNode::kill);
         former.forEach(FakeNode::kill);
     }

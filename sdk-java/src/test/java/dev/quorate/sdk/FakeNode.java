@@ -27,6 +27,7 @@ import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.testing.FreePorts;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -40,7 +41,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -86,11 +86,7 @@ final class FakeNode {
         record Stop() implements Reaction {}
 
         /** As it should, but late. */
-        record Delay(CompletableFuture<?> until) implements Reaction {
-            Delay(Duration by) {
-                this(new CompletableFuture<>().completeOnTimeout(null, by.toMillis(), TimeUnit.MILLISECONDS));
-            }
-        }
+        record Delay(CompletableFuture<?> until) implements Reaction {}
 
         /** Refuses. */
         record Refuse(Status status, CompletableFuture<?> until) implements Reaction {
@@ -127,7 +123,7 @@ final class FakeNode {
     volatile boolean greets = true;
     volatile CompletableFuture<?> greetsAfter = CompletableFuture.completedFuture(null);
 
-    /** False as in release 1.0.0, so that the pauses of a busy machine make no node late unless a test is about that. */
+    /** False as in release 1.0.0, so that a pong on its way makes no node late when a test moves the clock. */
     volatile boolean offersPings;
 
     final AtomicInteger pings = new AtomicInteger();
@@ -151,7 +147,7 @@ final class FakeNode {
     /** Has the last word on the report of each put. */
     volatile Consumer<Report.Builder> putReport = report -> {};
 
-    volatile Duration topologyDelay = Duration.ZERO;
+    volatile CompletableFuture<?> tellsTopologyAfter = CompletableFuture.completedFuture(null);
     private volatile Reaction lastReaction = new Reaction.Serve();
     volatile boolean starting;
 
@@ -173,8 +169,7 @@ final class FakeNode {
     private final List<StreamObserver<PipelineResponse>> streams = new CopyOnWriteArrayList<>();
     private final List<StreamObserver<PipelineResponse>> frozen = new CopyOnWriteArrayList<>();
     private volatile Server server;
-    /** Free at the first start, and the same after it. */
-    private volatile int port;
+    private volatile int port = FreePorts.next();
 
     private final String host;
 
@@ -220,15 +215,16 @@ final class FakeNode {
     }
 
     void start() {
+        cluster.deadAddresses.remove(address());
         try {
             server.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        port = server.getPort();
     }
 
     void kill() {
+        cluster.deadAddresses.add(address());
         server.shutdownNow();
         try {
             server.awaitTermination();
@@ -254,7 +250,7 @@ final class FakeNode {
     void move() {
         kill();
         boot++;
-        port = 0;
+        port = FreePorts.next();
         server = build();
         start();
     }
@@ -647,10 +643,10 @@ final class FakeNode {
                 @Override
                 public void onNext(PipelineRequest batch) {
                     if (batch.getOperationsCount() == 0) {
-                        pings.incrementAndGet();
                         if (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop)) {
                             send(responses, message().setPong(true).build());
                         }
+                        pings.incrementAndGet();
                         return;
                     }
                     messages.incrementAndGet();
@@ -772,11 +768,10 @@ final class FakeNode {
                 answer.setTopology(cluster.topology());
             }
             if (greets) {
-                CompletableFuture.delayedExecutor(topologyDelay.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> {
-                            response.onNext(answer.build());
-                            response.onCompleted();
-                        });
+                var unused = tellsTopologyAfter.thenRun(() -> {
+                    response.onNext(answer.build());
+                    response.onCompleted();
+                });
             }
         }
     }

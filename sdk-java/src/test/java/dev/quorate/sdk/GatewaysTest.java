@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.rpc.Code;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
+import dev.quorate.sdk.transport.NodeLag;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,7 @@ class GatewaysTest {
     private static final WriteOptions LOCAL = WriteOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);
 
     private final FakeCluster cluster = new FakeCluster(3);
+    private final ManualTime time = cluster.time;
     private final FakeNode first = cluster.node("n1");
     private final TcpBalancer balancer = new TcpBalancer(cluster.nodes);
     private final QuorateClient.Builder builder =
@@ -32,6 +35,7 @@ class GatewaysTest {
 
     private volatile boolean namesResolve;
     private QuorateClient client;
+    private ClientProbe probe;
 
     GatewaysTest() throws IOException {
         cluster.nodes.forEach(node -> node.advertised = node.id + ".invalid:" + node.port());
@@ -45,7 +49,8 @@ class GatewaysTest {
     }
 
     private Bucket<String> connect() {
-        client = builder.build();
+        client = cluster.client(builder);
+        probe = new ClientProbe(client);
         return client.bucket("default", Codec.utf8());
     }
 
@@ -93,7 +98,12 @@ class GatewaysTest {
                 }
             });
             Bucket<String> bucket = connect();
+            CompletableFuture<?> waiting = bucket.putAsync("first", "v");
+            probe.awaitCalls(1, call -> call.stage == Call.Stage.NODE);
 
+            time.assertHappensAfter(Duration.ofMillis(4500), () -> !failed.isEmpty());
+
+            waiting.join();
             for (int i = 0; i < 20; i++) {
                 bucket.put("k" + i, "v");
             }
@@ -142,6 +152,7 @@ class GatewaysTest {
         Bucket<String> bucket = connect();
         bucket.put("k", "v");
         balancer.close();
+        cluster.deadAddresses.add(balancer.address());
         await().until(() -> client.counters().connectionsLost() == 1);
 
         QuorateException failure = catchThrowableOfType(QuorateException.class, () -> bucket.get("k"));
@@ -169,6 +180,7 @@ class GatewaysTest {
         Bucket<String> bucket = connect();
         bucket.put("k", "v");
         try (FakeCluster other = new FakeCluster(1, "other")) {
+            cluster.nodes.forEach(node -> cluster.deadAddresses.add(node.advertised));
             balancer.switchTo(other.nodes);
             await().until(() -> client.counters().connectionsLost() == 1);
 
@@ -193,26 +205,34 @@ class GatewaysTest {
 
     @Test
     void aFrozenStreamIsReplacedAlthoughOtherCallsAreAnswered() {
-        builder.requestTimeout(Duration.ofSeconds(2));
         Bucket<String> bucket = connect();
-        await().ignoreException(QuorateException.class).untilAsserted(() -> bucket.put("k", "v"));
-
+        bucket.put("k", "v");
         cluster.nodes.forEach(FakeNode::freezeStreams);
+        var unused = bucket.getAsync(Bucket.utf8("k"), ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(2)));
+        time.advance(Duration.ofSeconds(7));
+        assertThat(bucket.scan().stream()).hasSize(1);
 
-        await().ignoreException(QuorateException.class)
-                .until(() -> bucket.get("k").isPresent());
+        // The first upkeep that is more than five seconds after the deadline.
+        time.assertHappensAfter(Duration.ofMillis(500), () -> client.counters().connectionsLost() == 1);
+
+        assertThat(bucket.get("k").value()).isEqualTo("v");
     }
 
     @Test
     void aStreamThatIsNeverGreetedIsReplaced() {
+        builder.requestTimeout(QuorateClient.LONGEST_TIMEOUT);
         Bucket<String> bucket = connect();
         bucket.put("k", "v");
         first.greets = false;
         first.breakStreams();
+        await().until(() -> client.counters().connectionsLost() == 1);
+        CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
         await().until(() -> first.streamsOpened() == 2);
+        long retries = client.counters().retries();
 
-        await().ignoreException(QuorateException.class)
-                .until(() -> bucket.get("k").isPresent());
+        time.assertHappensAfter(Duration.ofSeconds(20), () -> client.counters().retries() > retries);
+
+        assertThat(read.join().value()).isEqualTo("v");
     }
 
     @Test
@@ -220,25 +240,32 @@ class GatewaysTest {
         Bucket<String> bucket = connect();
         bucket.put("k", "v");
         first.greets = false;
-
+        time.advance(Duration.ofMillis(100)); // an upkeep at the very end of the wait would present the token again
         client.rotateToken("next");
+        CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+        await().until(() -> first.streamsOpened() == 2);
 
-        assertThat(bucket.get("k").value()).isEqualTo("v");
+        time.advance(Duration.ofMillis(4999));
+        assertThat(probe.countCalls(call -> !call.wasSent())).isOne();
+        time.advance(Duration.ofMillis(1));
+
+        assertThat(read.join().value()).isEqualTo("v");
         assertThat(client.counters().connectionsLost()).isZero();
     }
 
     @Test
     void aFrozenStreamOfAnEarlierTokenDoesNotHoldUpTheNextToken() {
-        builder.requestTimeout(Duration.ofSeconds(2));
         Bucket<String> bucket = connect();
-        await().ignoreException(QuorateException.class).untilAsserted(() -> bucket.put("k", "v"));
+        bucket.put("k", "v");
         first.freezeStreams();
         client.rotateToken("second");
-        await().until(() -> first.streamsOpened() >= 2);
+        bucket.get("k");
+        assertThat(first.streamsOpened()).isEqualTo(2);
 
         client.rotateToken("third");
+        time.advance(Duration.ofSeconds(25)); // the deadline of the put, and five seconds
 
-        await().until(() -> first.streamsOpened() >= 3);
+        time.passes().until(() -> first.streamsOpened() >= 3);
         assertThat(client.counters().connectionsLost()).isZero();
     }
 
@@ -276,6 +303,8 @@ class GatewaysTest {
         await().until(() -> first.count("put") == 1);
 
         first.announceShare(0);
+        probe.awaitShare(balancer.address(), 0);
+        time.advance(Duration.ofNanos(NodeLag.PING_AFTER_NANOS));
         await().until(() -> cluster.node("n2").streamsOpened() == 1);
         synced.complete(null);
 
@@ -288,35 +317,45 @@ class GatewaysTest {
     void aReadAtALateNodeIsHedgedOnTheNewConnection(Transport transport) {
         builder.transport(transport).attemptTimeout(Duration.ofSeconds(30));
         first.offersPings = true;
-        first.reaction = request -> {
-            first.withholdPongs();
-            return new Reaction.Silence();
-        };
+        Bucket<String> bucket = connect();
+        bucket.put("k", "v");
+        first.withholdPongs();
+        first.reaction = request -> new Reaction.Silence();
+        CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+        await().until(() -> first.count("get") == 1);
 
-        assertThat(connect().get("k").report().coordinator()).isNotEqualTo("n1");
+        time.advance(Duration.ofMillis(125)); // the next ping leaves after 100 ms
+        probe.awaitNode(balancer.address(), gateway -> gateway.connection.node().equals("n2"));
+        time.advance(Duration.ofMillis(5));
+
+        assertThat(read.join().report().coordinator()).isEqualTo("n2");
         assertThat(client.counters().connectionsLost()).isZero();
     }
 
     @Test
     void theClientReconnectsAtMostOnceASecondWhenNoNodeHasAShare() {
         cluster.nodes.forEach(node -> node.announceShare(0));
-        long startNanos = System.nanoTime();
         Bucket<String> bucket = connect();
+        LongSupplier streamsAfterPuts = () -> {
+            for (int i = 0; i < 20; i++) {
+                bucket.put("k", "v");
+            }
+            return cluster.nodes.stream().mapToLong(FakeNode::streamsOpened).sum();
+        };
+        assertThat(streamsAfterPuts.getAsLong()).isEqualTo(2);
 
-        for (int i = 0; i < 100; i++) {
-            bucket.put("k", "v");
-        }
+        time.advance(Duration.ofMillis(999));
+        assertThat(streamsAfterPuts.getAsLong()).isEqualTo(2);
+        time.advance(Duration.ofMillis(1));
 
-        long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
-        assertThat(cluster.nodes.stream().mapToLong(FakeNode::streamsOpened).sum())
-                .isBetween(2L, 2 + seconds);
+        await().until(() -> streamsAfterPuts.getAsLong() == 3);
     }
 
     @Test
     void retriesPauseWhileTheSeedLeadsOnlyToDrainingNodes() {
         List<Long> times = new CopyOnWriteArrayList<>();
         cluster.nodes.forEach(node -> node.reaction = request -> {
-            times.add(System.nanoTime());
+            times.add(time.nanos());
             return FakeNode.refuse(Code.UNAVAILABLE, "NODE_DRAINING");
         });
 
@@ -332,7 +371,7 @@ class GatewaysTest {
 
         namesResolve = true;
 
-        await().until(() -> !bucket.get("k").report().coordinator().equals(first.id));
+        time.passes().until(() -> !bucket.get("k").report().coordinator().equals(first.id));
     }
 
     @Test
@@ -343,6 +382,6 @@ class GatewaysTest {
         cluster.buckets.put("new", 2);
         cluster.changeRing();
 
-        await().until(() -> !client.bucket("new").owners("k").isEmpty());
+        time.passes().until(() -> !client.bucket("new").owners("k").isEmpty());
     }
 }

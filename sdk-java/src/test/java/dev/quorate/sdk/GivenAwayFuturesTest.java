@@ -1,8 +1,9 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
+import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A program may do with its futures, callbacks and listeners what it likes: the client goes on. */
 class GivenAwayFuturesTest {
+    /** For so long after its deadline a blocking method waits for the client's thread. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
     /** Ways of a program to lose interest. */
     enum GivenUp {
         CANCELLED(future -> future.cancel(true)),
@@ -140,8 +144,10 @@ class GivenAwayFuturesTest {
             blocked.await();
             ReadOptions hurried = ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(100));
 
-            QuorateException failure = catchThrowableOfType(
-                    QuorateException.class, () -> bucket.get("k".getBytes(StandardCharsets.UTF_8), hurried));
+            CompletableFuture<?> read = inBackground(() -> bucket.get("k".getBytes(StandardCharsets.UTF_8), hurried));
+            stallThroughWaitOf(cluster, Duration.ofMillis(100).plus(GRACE));
+
+            QuorateException failure = failureOf(read);
 
             assertThat(failure.reason()).isEqualTo(QuorateException.Reason.DEADLINE);
             assertThat(failure).hasMessageContaining("GivenAwayFuturesTest").hasCauseInstanceOf(TimeoutException.class);
@@ -153,22 +159,27 @@ class GivenAwayFuturesTest {
     /** Each key has a deadline of its own, and they pass at the same time. */
     @Test
     void aCallbackThatBlocksTheClientDelaysManyKeysNoLongerThanOne() throws Exception {
+        CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         try (FakeCluster cluster = new FakeCluster(1);
                 QuorateClient client = cluster.builder().maxInFlight(20).build()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             CompletableFuture<Void> attached = answersWhenCallbacksAreThere(cluster);
-            CompletableFuture<Void> blocking = bucket.getAsync("k").thenAccept(answer -> blockUntil(release));
+            CompletableFuture<Void> blocking = bucket.getAsync("k").thenAccept(answer -> {
+                blocked.countDown();
+                blockUntil(release);
+            });
             attached.complete(null);
+            blocked.await();
             List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
             ReadOptions hurried = ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(1));
 
             CompletableFuture<Map<String, Outcome<String>>> outcomes =
-                    CompletableFuture.supplyAsync(() -> bucket.multiGet(keys, hurried));
+                    inBackground(() -> bucket.multiGet(keys, hurried));
+            stallThroughWaitOf(cluster, Duration.ofSeconds(1)); // for room
+            stallThroughWaitOf(cluster, Duration.ofSeconds(1).plus(GRACE)); // for the answers
 
-            assertThat(outcomes)
-                    .succeedsWithin(Duration.ofSeconds(30))
-                    .satisfies(all -> assertThat(all.values()).hasSize(200).noneMatch(Outcome::isOk));
+            assertThat(outcomes.join().values()).hasSize(200).noneMatch(Outcome::isOk);
             release.countDown();
             blocking.join();
         }
@@ -187,5 +198,10 @@ class GivenAwayFuturesTest {
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static void stallThroughWaitOf(FakeCluster cluster, Duration wait) {
+        cluster.time.awaitWaitOf(wait);
+        cluster.time.stall(wait);
     }
 }

@@ -1,30 +1,36 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.sdk.FakeNode.Reaction;
+import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class KeepTtlTest {
+class KeepTtlTest implements Closeable {
     private final FakeCluster cluster = new FakeCluster(1);
     private final FakeNode node = cluster.nodes.get(0);
     private final QuorateClient client = cluster.client();
     private final Bucket<String> bucket = client.bucket("default", Codec.utf8());
 
     @AfterEach
-    void stop() throws Exception {
+    @Override
+    public void close() throws IOException {
         client.close();
         cluster.close();
     }
@@ -63,6 +69,23 @@ class KeepTtlTest {
     }
 
     @Test
+    void anUpdateOfALinearizableKeyKeepsItsExpiryUnasked() {
+        cluster.level = 8;
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        node.expireTime = Timestamp.newBuilder()
+                .setSeconds(Instant.now().getEpochSecond() + 3600)
+                .build();
+        try (QuorateClient later = cluster.client()) {
+            Bucket<String> atomic = later.bucket("default", Codec.utf8());
+            atomic.put("k", "v");
+
+            atomic.update("k", old -> old + "!");
+        }
+
+        assertThat(lastPut().getKeptExpiry().getExpireTime()).isEqualTo(node.expireTime);
+    }
+
+    @Test
     void aLifetimeBesideItAppliesOnlyToAnAbsentKey() {
         bucket.put("k", "v", keepingOrAMinute());
         assertThat(lastPut().hasKeptExpiry()).isFalse();
@@ -92,10 +115,15 @@ class KeepTtlTest {
         for (Reaction toRead :
                 List.of(FakeNode.refuse(Code.PERMISSION_DENIED, "RIGHT_MISSING"), new Reaction.Silence())) {
             node.reaction = request -> request.kind().equals("get") ? toRead : new Reaction.Serve();
-            QuorateException failure = catchThrowableOfType(
-                    QuorateException.class,
-                    () -> bucket.put("k", "w", keepingOrAMinute().withTimeout(Duration.ofMillis(300))));
-            assertThat(failure.outcomeUnknown()).isFalse();
+            long reads = node.count("get");
+            CompletableFuture<?> put =
+                    bucket.putAsync(Bucket.utf8("k"), "w", keepingOrAMinute().withTimeout(Duration.ofMillis(300)));
+            await().until(() -> node.count("get") > reads);
+            if (toRead instanceof Reaction.Silence) {
+                cluster.time.assertHappensAfter(Duration.ofMillis(300), put::isDone);
+            }
+
+            assertThat(failureOf(put).outcomeUnknown()).isFalse();
         }
         bucket.put("k", "the lane is free again");
         assertThat(node.count("put")).isEqualTo(2);

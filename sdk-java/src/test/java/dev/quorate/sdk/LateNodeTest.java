@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,8 @@ import com.google.rpc.Code;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
+import dev.quorate.sdk.routing.OwnerOrder;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,14 +28,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The preferred one of two owners answers neither calls nor pings. The other greets only when the test's calls have reached the first, so that they begin there
- * however busy the machine is. No attempt times out unless a test says so.
+ * however busy the machine is. The clock then moves until the first is late.
  */
-class LateNodeTest {
+class LateNodeTest implements Closeable {
     private static final Versioned<String> SWAP = Versioned.of("new", Context.of("n1.1.000001".getBytes(UTF_8)));
+    private static final Duration SWEEP = Duration.ofMillis(5);
+    private static final Duration BETWEEN_PINGS = Duration.ofMillis(100);
+
+    /** The first sweep at which an unanswered ping makes a node late. */
+    private static final Duration UNTIL_LATE =
+            Duration.ofNanos(OwnerOrder.HARMLESS_LAG_NANOS).plus(SWEEP);
+
     private static final Reaction UNAPPLIED = new Reaction.Refuse(
             FakeNode.status(Code.UNKNOWN, "OUTCOME_UNKNOWN", "unknown", Map.of("only_earlier_attempts", "true")));
 
     private final FakeCluster cluster = new FakeCluster(2);
+    private final ManualTime time = cluster.time;
     private final FakeNode sick = cluster.owner("k");
     private final FakeNode fit = cluster.nodes.get(1 - cluster.nodes.indexOf(sick));
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -48,6 +59,7 @@ class LateNodeTest {
             });
 
     private QuorateClient client;
+    private ClientProbe probe;
     private Bucket<String> bucket;
 
     LateNodeTest() {
@@ -60,13 +72,15 @@ class LateNodeTest {
     }
 
     @AfterEach
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
         client.close();
         cluster.close();
     }
 
     private void connect() {
-        client = builder.build();
+        client = cluster.client(builder);
+        probe = new ClientProbe(client);
         bucket = client.bucket("default", Codec.utf8());
     }
 
@@ -74,19 +88,36 @@ class LateNodeTest {
         connect();
         A started = calls.get();
         await().until(() -> sick.received.size() == operations);
-        fit.greetsAfter.complete(null);
+        greetAndMakeTheSickNodeLate();
         return started;
+    }
+
+    private void greet(FakeNode node) {
+        node.greetsAfter.complete(null);
+        probe.awaitGreeting(node);
+    }
+
+    private void greetAndMakeTheSickNodeLate() {
+        greet(fit);
+        time.advance(UNTIL_LATE);
+    }
+
+    /** Moves the clock from one ping to the next, and waits for each pong, so that the node is never late. */
+    private void answerPings(FakeNode node, int pings) {
+        for (int i = 0; i < pings; i++) {
+            time.advance(BETWEEN_PINGS);
+            probe.awaitMessage(node);
+        }
+    }
+
+    private void assertNextAttemptAfter(Duration duration) {
+        long retries = client.counters().retries();
+        time.assertHappensAfter(duration, () -> client.counters().retries() > retries);
     }
 
     private CompletableFuture<Versioned<String>> compareAndSet() {
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
         return sentToSickNode(1, () -> bucket.putAsync("k", SWAP));
-    }
-
-    private static QuorateException failureOf(CompletableFuture<?> call) {
-        Throwable failure = call.handle((answer, thrown) -> thrown).join();
-        assertThat(failure).isInstanceOf(QuorateException.class);
-        return (QuorateException) failure;
     }
 
     private Reaction refusalOnResuming(String reason) {
@@ -117,6 +148,8 @@ class LateNodeTest {
         CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
 
         sick.announceShare(0);
+        probe.awaitShare(sick.address(), 0);
+        assertNextAttemptAfter(SWEEP);
 
         assertThat(read.join().report().coordinator()).isEqualTo(fit.id);
     }
@@ -126,12 +159,17 @@ class LateNodeTest {
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
         builder.attemptTimeout(Duration.ofMillis(500));
         sick.resumePongs();
-        fit.greetsAfter.complete(null);
+        sick.reaction = request -> request.kind().equals("get") ? new Reaction.Delay(resumed) : new Reaction.Serve();
         fit.reaction = request -> new Reaction.Silence();
         connect();
+        bucket.put("k", "v");
+        greet(fit);
         CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
-        await().until(() -> fit.count("get") == 1);
+        await().until(() -> sick.count("get") == 1);
 
+        answerPings(sick, 4);
+        assertNextAttemptAfter(BETWEEN_PINGS);
+        await().until(() -> fit.count("get") == 1);
         resumed.complete(null);
 
         assertThat(read.join().report().coordinator()).isEqualTo(sick.id);
@@ -158,8 +196,8 @@ class LateNodeTest {
         fit.reaction = request -> FakeNode.refuse(Code.UNAVAILABLE, "NOT_ENOUGH_REPLICAS_ALIVE");
         CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
         await().until(() -> failedAttempts.size() == 1);
-
-        third.greetsAfter.complete(null);
+        greet(third);
+        assertNextAttemptAfter(SWEEP);
 
         assertThat(read.join().report().coordinator()).isEqualTo("n3");
         assertThat(fit.received).hasSize(1);
@@ -188,7 +226,12 @@ class LateNodeTest {
         }
 
         fit.announceShare(0);
-        third.greetsAfter.complete(null);
+        probe.awaitShare(fit.address(), 0);
+        greet(third);
+        time.advance(BETWEEN_PINGS.minus(UNTIL_LATE));
+        probe.awaitMessage(fit);
+        answerPings(fit, 9);
+        assertNextAttemptAfter(UNTIL_LATE); // one second after the hedge
 
         await().until(() -> third.count("put") == 1);
         if (succeeds) {
@@ -249,7 +292,7 @@ class LateNodeTest {
         CompletableFuture<Void> renewal = CompletableFuture.runAsync(lease::renew);
         await().until(() -> sick.count("put") == 2);
 
-        fit.greetsAfter.complete(null);
+        greetAndMakeTheSickNodeLate();
 
         renewal.join();
         assertThat(lease.isHeld()).isTrue();
@@ -329,7 +372,8 @@ class LateNodeTest {
         fit.reaction = request -> UNAPPLIED;
         CompletableFuture<Versioned<String>> write = compareAndSet();
         await().until(() -> !failedAttempts.isEmpty());
-        await().during(Duration.ofMillis(2200)).until(() -> !write.isDone());
+        time.advance(Duration.ofSeconds(10));
+        assertThat(write).isNotDone();
 
         resumed.complete(null);
 
@@ -348,7 +392,9 @@ class LateNodeTest {
         CompletableFuture<Void> renewal = CompletableFuture.runAsync(bucket.lease("k", Duration.ofHours(1))::renew);
         await().until(() -> sick.count("put") == 2);
 
-        fit.greetsAfter.complete(null);
+        greetAndMakeTheSickNodeLate();
+        await().until(() -> !failedAttempts.isEmpty());
+        assertNextAttemptAfter(Duration.ofMillis(500));
 
         renewal.join();
         assertThat(fit.count("put")).isEqualTo(2);
@@ -360,7 +406,12 @@ class LateNodeTest {
         fit.reaction = request ->
                 fit.count("put") == 1 ? FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED") : new Reaction.Serve();
 
-        assertThat(compareAndSet().join().report().coordinator()).isEqualTo(fit.id);
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> !failedAttempts.isEmpty());
+
+        assertNextAttemptAfter(Duration.ofMillis(500));
+
+        assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
         assertThat(fit.count("put")).isEqualTo(2);
     }
 
@@ -418,7 +469,11 @@ class LateNodeTest {
         cluster.type = BucketType.BUCKET_TYPE_LATEST;
         builder.attemptTimeout(Duration.ofMillis(500));
 
-        sentToSickNode(1, () -> bucket.putAsync("k", "v")).join();
+        CompletableFuture<?> write = sentToSickNode(1, () -> bucket.putAsync("k", "v"));
+
+        assertNextAttemptAfter(Duration.ofMillis(500).minus(UNTIL_LATE));
+
+        write.join();
 
         assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(2);
     }
@@ -430,16 +485,15 @@ class LateNodeTest {
         sick.greetsAfter = new CompletableFuture<>();
         connect();
         CompletableFuture<Versioned<String>> write = bucket.putAsync("k", "v");
-        // This read expires while the write waits for the greeting.
-        failureOf(bucket.getAsync("k".getBytes(UTF_8), ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(200))));
-        long greetedNanos = System.nanoTime();
-        sick.greetsAfter.complete(null);
+        await().until(() -> sick.streamsOpened() == 1);
+        time.advance(Duration.ofMillis(200));
+        greet(sick);
         await().until(() -> sick.count("put") == 1);
+        greet(fit);
 
-        fit.greetsAfter.complete(null);
+        assertNextAttemptAfter(Duration.ofSeconds(1));
 
-        write.join();
-        assertThat(Duration.ofNanos(System.nanoTime() - greetedNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+        assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
     }
 
     @Test
@@ -448,10 +502,12 @@ class LateNodeTest {
         builder.attemptTimeout(Duration.ofMillis(500));
         WriteOptions threeSeconds = WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(3));
 
-        QuorateException failure =
-                failureOf(sentToSickNode(1, () -> bucket.putAsync("k".getBytes(UTF_8), "v", threeSeconds)));
+        CompletableFuture<?> write = sentToSickNode(1, () -> bucket.putAsync("k".getBytes(UTF_8), "v", threeSeconds));
 
-        assertThat(failure.outcomeUnknown()).isTrue();
+        time.assertHappensAfter(Duration.ofSeconds(3).minus(UNTIL_LATE), write::isDone);
+
+        assertThat(failureOf(write).outcomeUnknown()).isTrue();
+        assertThat(client.counters().retries()).isZero();
         assertThat(fit.received).isEmpty();
     }
 
@@ -462,7 +518,7 @@ class LateNodeTest {
         CompletableFuture<Versioned<String>> write = bucket.putAsync("k", "v");
         await().until(() -> sick.streamsOpened() == 1);
 
-        fit.greetsAfter.complete(null);
+        greetAndMakeTheSickNodeLate();
 
         assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
         assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(1);
@@ -479,8 +535,9 @@ class LateNodeTest {
             writes.add(bucket.putAsync("k" + i, "v".repeat(9000)));
         }
         await().until(() -> sick.streamsOpened() == 1 && client.counters().requests() == 600);
+        probe.awaitNode(sick.address(), node -> node.connection.isBackedUp());
 
-        fit.greetsAfter.complete(null);
+        greetAndMakeTheSickNodeLate();
 
         writes.get(599).join();
         assertThat(fit.received).extracting(FakeNode.Received::attempt).containsOnly(1);

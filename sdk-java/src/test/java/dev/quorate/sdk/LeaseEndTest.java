@@ -12,23 +12,23 @@ import com.google.rpc.Code;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** However a lease ends, its holder learns of it, and its value does not stay behind. */
-class LeaseEndTest {
+class LeaseEndTest implements Closeable {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final FakeCluster cluster = new FakeCluster(1);
+    private final ManualTime time = cluster.time;
     private final FakeNode node = cluster.nodes.get(0);
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final Logger log = (Logger) LoggerFactory.getLogger(Lease.class);
@@ -39,11 +39,10 @@ class LeaseEndTest {
         }
     };
 
-    private QuorateClient client;
-    private Bucket<String> locks;
+    private final QuorateClient client;
+    private final Bucket<String> locks;
 
-    @BeforeEach
-    void connect() {
+    LeaseEndTest() {
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
         client = cluster.client();
         locks = client.bucket("default", Codec.utf8());
@@ -52,7 +51,8 @@ class LeaseEndTest {
     }
 
     @AfterEach
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
         Thread.interrupted();
         log.detachAppender(appender);
         client.close();
@@ -63,6 +63,11 @@ class LeaseEndTest {
         var late = node.operations.iterator().next().getPut();
         node.store.write(
                 new FakeStore.ObjectKey("default", late.getKey()), late.getValue(), ByteString.EMPTY, false, "late");
+    }
+
+    private void awaitFreeKeyAfterAPause() {
+        time.advance(Duration.ofMillis(250));
+        awaitFreeKey();
     }
 
     private void awaitFreeKey() {
@@ -80,12 +85,18 @@ class LeaseEndTest {
             caller.interrupt();
             return new Reaction.Delay(answer);
         };
+        // The failed call waits so long for the deletion, which in turn waits for the answer.
+        CompletableFuture<Void> clock = CompletableFuture.runAsync(() -> {
+            time.awaitWaitOf(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
+        });
 
         assertThatThrownBy(() -> locks.lease("k", HOUR, LeaseOptions.DEFAULT.withUnlimitedWait()))
                 .isInstanceOfSatisfying(
                         QuorateException.class,
                         failure -> assertThat(failure.reason()).isEqualTo(Reason.INTERRUPTED));
         assertThat(Thread.interrupted()).isTrue();
+        clock.join();
         await().until(() -> node.store.values("k").size() == 1);
         answer.complete(null);
 
@@ -100,7 +111,24 @@ class LeaseEndTest {
 
         applyTheFirstPut();
 
-        awaitFreeKey();
+        awaitFreeKeyAfterAPause();
+    }
+
+    @Test
+    void aPutWithAnUnknownOutcomeThatHasLandedGrantsTheLease() {
+        node.reaction = request -> {
+            if (node.received.size() > 1) {
+                return new Reaction.Serve();
+            }
+            applyTheFirstPut();
+            return FakeNode.refuse(Code.UNKNOWN, "OUTCOME_UNKNOWN");
+        };
+
+        Lease lease = locks.lease("k", HOUR);
+
+        assertThat(lease.isHeld()).isTrue();
+        assertThat(node.received).extracting(FakeNode.Received::kind).containsExactly("put", "get", "put");
+        assertThat(node.store.values("k")).hasSize(1);
     }
 
     @Test
@@ -114,7 +142,7 @@ class LeaseEndTest {
 
         applyTheFirstPut();
 
-        awaitFreeKey();
+        awaitFreeKeyAfterAPause();
     }
 
     @Test
@@ -139,7 +167,7 @@ class LeaseEndTest {
         assertThat(lease.isHeld()).isFalse();
         assertThat(warnings).anyMatch(warning -> warning.contains("was not released"));
         node.reaction = request -> new Reaction.Serve();
-        awaitFreeKey();
+        awaitFreeKeyAfterAPause();
     }
 
     @Test
@@ -161,9 +189,12 @@ class LeaseEndTest {
 
         lease.onLost(lost::complete);
 
-        assertThat(lost.get(1, TimeUnit.MINUTES)).hasMessageContaining("not renewed within its 1000 ms");
+        time.assertHappensAfter(Duration.ofSeconds(1), () -> !warnings.isEmpty());
+
+        assertThat(lost.get()).hasMessageContaining("not renewed within its 1000 ms");
         assertThat(lease.isHeld()).isFalse();
         assertThat(warnings).contains(lost.get().getMessage());
+        time.advance(Duration.ofSeconds(1)); // nodes keep the value so much longer
         await().until(() -> node.store.values("short").isEmpty());
     }
 
@@ -175,7 +206,9 @@ class LeaseEndTest {
 
         client.close();
 
-        assertThat(lost.get(1, TimeUnit.MINUTES).reason()).isEqualTo(Reason.PRECONDITION_FAILED);
+        time.assertHappensAfter(Duration.ofSeconds(1), () -> !warnings.isEmpty());
+
+        assertThat(lost.get().reason()).isEqualTo(Reason.PRECONDITION_FAILED);
     }
 
     @Test

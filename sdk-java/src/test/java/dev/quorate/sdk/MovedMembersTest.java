@@ -35,8 +35,8 @@ class MovedMembersTest {
             }
 
             assertThat(moving.address()).isNotEqualTo(before);
-            await().until(() -> isUsed(bucket, moving));
-            await().until(() -> bucket.owners("k").contains("n2 " + moving.address()));
+            cluster.time.passes().until(() -> isUsed(bucket, moving));
+            cluster.time.passes().until(() -> bucket.owners("k").contains("n2 " + moving.address()));
         }
     }
 
@@ -46,14 +46,15 @@ class MovedMembersTest {
         try (FakeCluster cluster = new FakeCluster(3)) {
             FakeNode seed = cluster.add("n4");
             cluster.remove(seed); // answers, and is no member
-            try (QuorateClient client =
-                    cluster.builder().seeds(List.of(seed.address())).build()) {
+            try (QuorateClient client = cluster.client(cluster.builder().seeds(List.of(seed.address())))) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 bucket.put("k", "v");
 
                 cluster.nodes.forEach(FakeNode::move);
 
-                await().ignoreExceptionsInstanceOf(QuorateException.class)
+                cluster.time
+                        .passes()
+                        .ignoreExceptionsInstanceOf(QuorateException.class)
                         .until(() -> bucket.get("k").value().equals("v"));
             }
         }

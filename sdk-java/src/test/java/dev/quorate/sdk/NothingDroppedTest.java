@@ -1,7 +1,9 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.sdk.FakeNode.Reaction;
 import java.time.Duration;
@@ -53,10 +55,13 @@ class NothingDroppedTest {
                 old -> "v",
                 ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(100)),
                 WriteOptions.DEFAULT);
-        assertThat(update)
-                .failsWithin(Duration.ofSeconds(10))
-                .withThrowableThat()
-                .withCauseInstanceOf(QuorateException.class);
+        await().until(() -> node.count("get") == 1);
+
+        cluster.time.advance(Duration.ofMillis(99));
+        assertThat(update).isNotDone();
+        cluster.time.advance(Duration.ofMillis(1));
+
+        assertThat(failureOf(update).reason()).isEqualTo(QuorateException.Reason.DEADLINE);
     }
 
     @Test

@@ -102,9 +102,10 @@ class NullArgumentsTest {
     void nullIsRefusedByTheNameOfItsParameter() throws Exception {
         List<String> wrong = new ArrayList<>();
         int tried = 0;
-        try (FakeCluster cluster = new FakeCluster(1);
+        FakeCluster cluster = new FakeCluster(1);
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        try (cluster;
                 QuorateClient client = cluster.client()) {
-            cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
             Map<Class<?>, Object> samples = samples(client);
             for (Executable executable : publicApi()) {
                 for (int i = 0; i < executable.getParameterCount(); i++) {

@@ -1,7 +1,6 @@
 package dev.quorate.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,28 +13,34 @@ class OverloadedNodesTest {
 
     @Test
     void callsKeepTheirPlaceWhileAllNodesHaveQueues() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(2)) {
-            cluster.nodes.forEach(node -> node.readsRequests = false);
-            try (QuorateClient client = cluster.builder()
-                    .attemptTimeout(Duration.ofSeconds(2))
-                    .requestTimeout(Duration.ofSeconds(5))
-                    .build()) {
-                Bucket<byte[]> bucket = client.bucket("default");
-                List<CompletableFuture<?>> puts = new ArrayList<>();
-                for (int i = 0; i < PUTS; i++) {
-                    puts.add(bucket.putAsync("k" + i, new byte[9000]));
-                }
-
-                await().atMost(Duration.ofMinutes(1))
-                        .pollInterval(Duration.ofMillis(10))
-                        .until(() -> {
-                            // The nodes are busy, not silent.
-                            cluster.nodes.forEach(FakeNode::tellEpoch);
-                            return puts.stream().allMatch(CompletableFuture::isDone);
-                        });
-
-                assertThat(client.counters().retries()).isLessThan(PUTS / 10);
+        try (FakeCluster cluster = new FakeCluster(2);
+                QuorateClient client =
+                        cluster.builder().attemptTimeout(Duration.ofMillis(200)).build()) {
+            CompletableFuture<Void> allQueued = new CompletableFuture<>();
+            for (FakeNode node : cluster.nodes) {
+                node.readsRequests = false;
+                node.greetsAfter = allQueued;
             }
+            ClientProbe probe = new ClientProbe(client);
+            Bucket<byte[]> bucket = client.bucket("default");
+            WriteOptions halfASecond = WriteOptions.DEFAULT.withTimeout(Duration.ofMillis(500));
+            List<CompletableFuture<?>> puts = new ArrayList<>();
+            for (int i = 0; i < PUTS; i++) {
+                puts.add(bucket.putAsync(Bucket.utf8("k" + i), new byte[9000], halfASecond));
+            }
+            probe.awaitCalls(PUTS, call -> call.stage == Call.Stage.NODE);
+            allQueued.complete(null);
+            cluster.nodes.forEach(node -> probe.awaitNode(node.address(), at -> at.connection.isBackedUp()));
+
+            for (int step = 0; step < 5; step++) {
+                cluster.time.advance(Duration.ofMillis(100));
+                // The nodes are busy, not silent.
+                cluster.nodes.forEach(FakeNode::tellEpoch);
+                cluster.nodes.forEach(probe::awaitMessage);
+            }
+
+            assertThat(puts).allMatch(CompletableFuture::isDone);
+            assertThat(client.counters().retries()).isLessThan(PUTS / 10);
         }
     }
 }

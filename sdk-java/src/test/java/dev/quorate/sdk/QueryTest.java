@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -115,7 +117,7 @@ class QueryTest {
         cluster.grouped.add("later");
         cluster.changeRing();
 
-        await().untilAsserted(() -> {
+        cluster.time.passes().untilAsserted(() -> {
             for (int group = 0; group < 10; group++) {
                 FakeNode owner = cluster.owner("later", group + "/");
                 assertThat(later.get(group + "/any/key").report().coordinator()).isEqualTo(owner.id);
@@ -181,36 +183,52 @@ class QueryTest {
     @Test
     void asksAnotherOwnerForAPageThatOneRefusesOrDoesNotAnswer() {
         AtomicInteger pages = new AtomicInteger();
-        cluster.nodes.forEach(node -> node.reaction = request -> switch (pages.incrementAndGet()) {
-            case 2 -> FakeNode.refuse(Code.UNAVAILABLE, "QUORUM_NOT_MET");
-            case 4 -> new Reaction.Silence();
-            default -> new Reaction.Serve();
-        });
-        try (QuorateClient impatient =
-                cluster.builder().attemptTimeout(Duration.ofMillis(50)).build()) {
-            assertThat(keys(impatient.bucket("messages").query("chat/", SMALL_PAGES)))
-                    .isEqualTo(KEYS);
+        cluster.nodes.forEach(node ->
+                node.reaction = request -> switch (request.kind().equals("query") ? pages.incrementAndGet() : 0) {
+                    case 2 -> FakeNode.refuse(Code.UNAVAILABLE, "QUORUM_NOT_MET");
+                    case 4 -> new Reaction.Silence();
+                    default -> new Reaction.Serve();
+                });
+        try (QuorateClient impatient = cluster.client(cluster.builder().attemptTimeout(Duration.ofMillis(50)))) {
+            Bucket<byte[]> messages = impatient.bucket("messages");
+            messages.get("chat/0");
+            cluster.nodes.forEach(new ClientProbe(impatient)::awaitGreeting);
+            CompletableFuture<List<String>> found = inBackground(() -> keys(messages.query("chat/", SMALL_PAGES)));
+            await().until(() -> pages.get() == 4);
+            cluster.time.assertHappensAfter(
+                    Duration.ofMillis(50), () -> impatient.counters().retries() == 2);
+
+            assertThat(found.join()).isEqualTo(KEYS);
         }
     }
 
     @Test
     void isHedgedAtAnotherOwnerAsSoonAsItsNodeIsLate() {
+        cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
         cluster.nodes.forEach(node -> node.offersPings = true);
         AtomicInteger pages = new AtomicInteger();
         try (QuorateClient patient =
                 cluster.builder().attemptTimeout(Duration.ofSeconds(30)).build()) {
             Bucket<byte[]> messages = patient.bucket("messages");
             messages.get("chat/0");
-            await().until(() -> cluster.nodes.stream().allMatch(node -> node.openStreams() == 2));
-            cluster.nodes.forEach(node -> node.reaction = request -> {
-                if (pages.incrementAndGet() > 1) {
-                    return new Reaction.Serve();
-                }
+            await().until(() -> cluster.nodes.stream().allMatch(node -> node.pings.get() == 1));
+            ClientProbe probe = new ClientProbe(patient);
+            for (FakeNode node : cluster.nodes) {
+                node.announceShare(99); // it arrives after the pong
+                probe.awaitShare(node.address(), 99);
                 node.withholdPongs();
-                return new Reaction.Silence();
-            });
+            }
+            cluster.nodes.forEach(node -> node.reaction =
+                    request -> pages.incrementAndGet() > 1 ? new Reaction.Serve() : new Reaction.Silence());
 
-            assertThat(keys(messages.query("chat/"))).isEqualTo(KEYS);
+            CompletableFuture<List<String>> found = inBackground(() -> keys(messages.query("chat/")));
+            await().until(() -> pages.get() == 1);
+
+            // The next ping leaves after 100 ms.
+            cluster.time.assertHappensAfter(
+                    Duration.ofMillis(125), () -> patient.counters().retries() == 1);
+
+            assertThat(found.join()).isEqualTo(KEYS);
         }
     }
 

@@ -8,6 +8,7 @@ import com.google.rpc.Code;
 import com.google.rpc.RetryInfo;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -16,13 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which refusals move a call for free. The client's budget has one retry. */
-class RefusalsTest {
+class RefusalsTest implements Closeable {
     private final FakeCluster cluster = new FakeCluster(3);
-    private final QuorateClient client = cluster.builder().retryReserve(1).build();
+    private final QuorateClient client = cluster.client(cluster.builder().retryReserve(1));
     private final Bucket<String> bucket = client.bucket("default", Codec.utf8());
 
     @AfterEach
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
         client.close();
         cluster.close();
     }

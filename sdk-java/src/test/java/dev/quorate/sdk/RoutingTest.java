@@ -55,23 +55,32 @@ class RoutingTest {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");
+            bucket.get("connects");
+            cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
             // Until all three have answered, the client does not know their latencies.
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> nodesAskedByBurst(cluster, bucket, 600) == 3
-                            && nodesAskedByBurst(cluster, bucket, 40) == 1);
+            assertThat(nodesAskedByBurst(cluster, bucket, 3, Duration.ofMillis(1)))
+                    .isEqualTo(3);
+
+            assertThat(nodesAskedByBurst(cluster, bucket, 40, Duration.ZERO)).isEqualTo(1);
+            assertThat(nodesAskedByBurst(cluster, bucket, 600, Duration.ZERO)).isEqualTo(3);
         }
     }
 
-    /** The calls begin in a callback, so that the client usually routes them all before it reads an answer. */
-    private static long nodesAskedByBurst(FakeCluster cluster, Bucket<?> bucket, int calls) {
-        bucket.getAsync("first")
-                .thenCompose(first -> {
-                    cluster.nodes.forEach(node -> node.received.clear());
-                    return CompletableFuture.allOf(IntStream.range(0, calls)
-                            .mapToObj(number -> bucket.getAsync("k" + number))
-                            .toArray(CompletableFuture<?>[]::new));
-                })
-                .join();
+    /** The answers wait until the client has routed all calls. */
+    private static long nodesAskedByBurst(FakeCluster cluster, Bucket<?> bucket, int calls, Duration latency) {
+        CompletableFuture<Void> routed = new CompletableFuture<>();
+        for (FakeNode node : cluster.nodes) {
+            node.received.clear();
+            node.reaction = request -> new FakeNode.Reaction.Delay(routed);
+        }
+        var reads = IntStream.range(0, calls)
+                .mapToObj(number -> bucket.getAsync("k" + number))
+                .toList();
+        await().until(() ->
+                cluster.nodes.stream().mapToInt(node -> node.received.size()).sum() == calls);
+        cluster.time.advance(latency);
+        routed.complete(null);
+        reads.forEach(CompletableFuture::join);
         return cluster.nodes.stream().filter(node -> !node.received.isEmpty()).count();
     }
 
@@ -90,6 +99,7 @@ class RoutingTest {
                 QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
+            cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
             AtomicReference<FakeNode> leaving = new AtomicReference<>();
             // Whichever node the client prefers begins to leave.
             cluster.nodes.forEach(
@@ -98,13 +108,11 @@ class RoutingTest {
                             : new FakeNode.Reaction.Serve());
             assertThat(bucket.get("k").value()).isEqualTo("v");
 
-            await("20 gets in a row that spare the node").pollInSameThread().until(() -> {
-                leaving.get().received.clear();
-                for (int i = 0; i < 20; i++) {
-                    assertThat(bucket.get("k").value()).isEqualTo("v");
-                }
-                return leaving.get().received.isEmpty();
-            });
+            leaving.get().received.clear();
+            for (int i = 0; i < 20; i++) {
+                assertThat(bucket.get("k").value()).isEqualTo("v");
+            }
+            assertThat(leaving.get().received).isEmpty();
         }
     }
 
@@ -116,7 +124,7 @@ class RoutingTest {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 bucket.put("k", "v");
                 cluster.owner("k").kill();
-                await().untilAsserted(() -> assertThat(bucket.get("k").value()).isEqualTo("v"));
+                assertThat(bucket.get("k").value()).isEqualTo("v");
             }
         }
     }
@@ -132,7 +140,9 @@ class RoutingTest {
                 cluster.rowWidth = 3;
                 cluster.epoch = 2;
                 cluster.nodes.forEach(FakeNode::breakStreams);
-                await().untilAsserted(() -> {
+                await().until(() -> client.counters().connectionsLost() == 1);
+
+                cluster.time.passes().untilAsserted(() -> {
                     assertThat(bucket.get("k").value()).isEqualTo("v");
                     assertThat(bucket.owners("k")).hasSize(3);
                 });

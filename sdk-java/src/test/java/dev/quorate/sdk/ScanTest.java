@@ -1,7 +1,9 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.quorate.proto.kv.v1.ScanRequest;
@@ -13,6 +15,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -177,11 +180,16 @@ class ScanTest {
             default -> new Reaction.Serve();
         });
         RequestListener listener = new RequestListener() {};
-        try (QuorateClient impatient = cluster.builder()
-                .attemptTimeout(Duration.ofMillis(50))
-                .listener(listener)
-                .build()) {
-            assertThat(keys(impatient.bucket("carts").scan(SMALL_PAGES))).containsExactlyInAnyOrderElementsOf(KEYS);
+        try (QuorateClient impatient = cluster.client(
+                cluster.builder().attemptTimeout(Duration.ofMillis(50)).listener(listener))) {
+            CompletableFuture<List<String>> found =
+                    inBackground(() -> keys(impatient.bucket("carts").scan(SMALL_PAGES)));
+            await().until(() -> pages.get() == 4);
+            // A page has twice the attempt timeout.
+            cluster.time.assertHappensAfter(
+                    Duration.ofMillis(100), () -> impatient.counters().retries() == 2);
+
+            assertThat(found.join()).containsExactlyInAnyOrderElementsOf(KEYS);
         }
         assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.scans).isNotEmpty());
     }

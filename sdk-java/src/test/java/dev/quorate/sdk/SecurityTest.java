@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -145,7 +146,11 @@ class SecurityTest {
                 }
                 calls.forEach(CompletableFuture::join);
             }
-            await().until(() -> presented.stream().filter("stream qt_9"::equals).count() == 2);
+            await().until(() -> {
+                // A connection that was still leaving an earlier token presents the last one with its next call.
+                texts.multiGet(List.of("a", "b", "c", "d"));
+                return presented.stream().filter("stream qt_9"::equals).count() == 2;
+            });
             assertThat(client.counters().retries()).isZero();
             assertThat(client.counters().connectionsLost()).isZero();
         }
@@ -161,8 +166,10 @@ class SecurityTest {
                     presented.stream().filter("stream qt_first"::equals).count() == 2);
             client.rotateToken("qt_late");
             texts(client).put("k", "still served");
-            await().until(() ->
-                    presented.stream().filter("stream qt_late"::equals).count() > 2);
+            cluster.time
+                    .passes()
+                    .until(() ->
+                            presented.stream().filter("stream qt_late"::equals).count() > 2);
             assertThat(client.counters().connectionsLost()).isZero();
         }
     }
@@ -177,7 +184,7 @@ class SecurityTest {
             assertThat(presented).contains("stream shop");
             Files.writeString(file, client("billing").pem());
             cluster.nodes.forEach(node -> node.restart(true));
-            await().until(() -> presented.contains("stream billing"));
+            cluster.time.passes().until(() -> presented.contains("stream billing"));
         }
     }
 
@@ -192,9 +199,10 @@ class SecurityTest {
                         elsewhere.builder().ca(ca).token("qt_first").build();
                 QuorateClient withOtherCa =
                         elsewhere.builder().ca(other).token("qt_first").build()) {
-            assertThat(failure(toPlain)).hasMessageContaining("does not speak TLS");
-            assertThat(failure(toOtherHost)).hasMessageContaining("not for this host");
-            assertThat(failure(withOtherCa)).hasMessageContaining("not signed by the given authority");
+            assertThat(failureToConnect(plain, toPlain)).hasMessageContaining("does not speak TLS");
+            assertThat(failureToConnect(elsewhere, toOtherHost)).hasMessageContaining("not for this host");
+            assertThat(failureToConnect(elsewhere, withOtherCa))
+                    .hasMessageContaining("not signed by the given authority");
             assertThat(presented).isEmpty();
         }
     }
@@ -261,6 +269,12 @@ class SecurityTest {
 
     private static QuorateException failure(QuorateClient client) {
         return catchThrowableOfType(QuorateException.class, () -> texts(client).put("k", "v"));
+    }
+
+    private static QuorateException failureToConnect(FakeCluster cluster, QuorateClient client) {
+        CompletableFuture<?> put = texts(client).putAsync("k", "v");
+        cluster.time.advance(FailureHandlingTest.SECOND_TRY);
+        return failureOf(put);
     }
 
     private FakeCluster secure(String host) throws IOException {

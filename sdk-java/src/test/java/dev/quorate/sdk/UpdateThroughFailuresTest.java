@@ -1,7 +1,9 @@
 package dev.quorate.sdk;
 
+import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +51,19 @@ class UpdateThroughFailuresTest {
         return writes;
     }
 
+    /** Makes an update whose first write gets no answer, in a client with an attempt timeout of 50 ms. */
+    private static void addThroughSilence(
+            FakeCluster cluster, QuorateClient client, AtomicInteger writes, String element) {
+        CompletableFuture<?> update =
+                inBackground(() -> client.bucket("default", SETS, UNION).update("k", old -> with(old, element)));
+        ClientProbe probe = new ClientProbe(client);
+        cluster.nodes.forEach(probe::awaitGreeting);
+        probe.awaitCalls(1, call -> call.isWrite() && call.wasSent() && !call.awaitsWordOnDuplicates());
+        await().until(() -> writes.get() == 1);
+        cluster.time.advance(Duration.ofMillis(50));
+        update.join();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMergeIsRepeatedAtAnotherNodeWhenItsCoordinatorDies(boolean keyExists) throws Exception {
@@ -79,9 +95,9 @@ class UpdateThroughFailuresTest {
                             ? new FakeNode.Reaction.Silence()
                             : new FakeNode.Reaction.Serve());
 
-            client.bucket("default", SETS, UNION).update("k", old -> with(old, "a"));
+            addThroughSilence(cluster, client, writes, "a");
 
-            assertThat(writes).hasValueGreaterThanOrEqualTo(2);
+            assertThat(writes).hasValue(2);
         }
     }
 
@@ -112,9 +128,9 @@ class UpdateThroughFailuresTest {
                     .attemptTimeout(Duration.ofMillis(50))
                     .listener(removal)
                     .build()) {
-                alice.bucket("default", SETS, UNION).update("k", old -> with(old, "b"));
+                addThroughSilence(cluster, alice, writes, "b");
             }
-            assertThat(writes).hasValueGreaterThanOrEqualTo(3);
+            assertThat(writes).hasValue(3);
             assertThat(ofBob.get("k").value()).containsExactly("b");
         }
     }

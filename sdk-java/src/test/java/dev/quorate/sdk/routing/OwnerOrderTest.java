@@ -1,7 +1,10 @@
 package dev.quorate.sdk.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnerOrderTest {
@@ -49,6 +53,17 @@ class OwnerOrderTest {
                     .as(line)
                     .isEqualTo(Integer.parseInt(fields[1]));
         }
+    }
+
+    @Test
+    @Tag("full")
+    @WithMistakes
+    void theVectorsCatchAMistakeInTheDraw() throws IOException {
+        drawsAgreeWithTheVectors();
+
+        Planted.during(
+                "ALL_KEYS_HAVE_ONE_DRAW",
+                () -> assertThatThrownBy(this::drawsAgreeWithTheVectors).isInstanceOf(AssertionError.class));
     }
 
     @Test
