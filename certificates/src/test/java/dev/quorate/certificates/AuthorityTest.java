@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class AuthorityTest {
     }
 
     @Test
+    @Tag("full")
     void opensslAcceptsWhatItIssues() throws Exception {
         Authority next = Authority.create(now);
         Files.writeString(folder.resolve("former.crt"), authority.publicPem());
@@ -106,6 +108,7 @@ class AuthorityTest {
     }
 
     @Test
+    @Tag("full")
     void issuesWithAnRsaAuthorityThatOpensslMade() throws Exception {
         Openssl.run(folder, "req -x509 -newkey rsa:2048 -nodes -subj /CN=theirs -keyout ca.key -out ca.crt");
         Authority theirs = Authority.of(

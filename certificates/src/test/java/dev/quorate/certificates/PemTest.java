@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class PemTest {
     }
 
     @Test
+    @Tag("full")
     void readsTheKeysThatOpensslWrites() throws Exception {
         Openssl.run(folder, "ecparam -name secp384r1 -genkey -out sec1.key");
         Openssl.run(folder, "genpkey -algorithm RSA -out pkcs8.key");
@@ -59,6 +61,7 @@ class PemTest {
 
     /** A node would take a certificate on P-521, and be cut off once its connections are opened again. */
     @Test
+    @Tag("full")
     void refusesCurvesThatGrpcCannotUse() throws Exception {
         for (String curve : List.of("secp521r1", "secp256k1")) {
             Openssl.run(folder, "ecparam -name " + curve + " -genkey -out tls.key");

@@ -3,6 +3,7 @@ package dev.quorate.redis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Patience;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -45,7 +46,7 @@ public final class RespClient implements AutoCloseable {
     }
 
     public static RespClient of(Socket socket) throws IOException {
-        socket.setSoTimeout(120_000);
+        socket.setSoTimeout((int) Patience.LIMIT.toMillis());
         socket.setTcpNoDelay(true);
         return new RespClient(socket.getInputStream(), socket.getOutputStream());
     }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What depends on a whole process: its end, its heap, its locale and its temporary folder. */
+@Tag("full")
 class OwnProcessTest {
     private static final String FILL_CACHE = "fill the cache";
     private static final String BACKTRACKING = "return ('a'):rep(200):find(('a*'):rep(30) .. 'b')";
@@ -35,7 +36,6 @@ class OwnProcessTest {
     }
 
     @Test
-    @Tag("full")
     void aPatternThatBacktracksEndsTheProcess() throws Exception {
         assertThat(run(BACKTRACKING, 1))
                 .contains("the script " + ScriptsTest.digest(BACKTRACKING) + " has computed for 5 seconds");

@@ -169,7 +169,7 @@ class GatewayTest {
         assertThat(idle.call("PING")).isEqualTo("+PONG");
         busy.send("SET a 1", "SET b 2");
         gateway.awaitMetric("commands_total", count -> count == 3);
-        await().atMost(TestGateway.PATIENCE).until(() -> network.held() == 1);
+        await().until(() -> network.held() == 1);
         assertThat(gateway.http("/servingz")).startsWith("HTTP/1.1 200");
         assertThat(gateway.http("/other")).startsWith("HTTP/1.1 404");
 

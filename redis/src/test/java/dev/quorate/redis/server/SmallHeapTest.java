@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gateway in a process with 64 MiB of heap, which ends if it runs out of memory. Its clients ask for many times as much. */
+@Tag("full")
 class SmallHeapTest {
     private static final String LARGE = "v".repeat(1_000_000);
 

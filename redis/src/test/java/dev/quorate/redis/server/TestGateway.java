@@ -8,6 +8,7 @@ import dev.quorate.redis.MemoryStore;
 import dev.quorate.redis.RespClient;
 import dev.quorate.redis.scripts.Interpreter;
 import dev.quorate.redis.scripts.UntimedLua;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,16 +23,14 @@ import java.util.function.Supplier;
 
 /** A gateway on loopback over a {@link MemoryStore}, with the clients that a test has opened. */
 final class TestGateway implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(2);
-    static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    private static final int HTTP_ATTEMPTS = 3;
+    static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     final MemoryStore store = new MemoryStore(System::currentTimeMillis);
     final List<String> log = new CopyOnWriteArrayList<>();
 
     boolean independentKeys;
-    Duration deadline = PATIENCE;
+    Duration deadline = Patience.LIMIT;
     Passwords passwords;
     ServerTls tls;
     Capacity capacity = Capacity.ofHeap(512 << 20);
@@ -70,13 +69,10 @@ final class TestGateway implements AutoCloseable {
     }
 
     static void awaitMetric(int port, String name, LongPredicate condition) {
-        await(name)
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> condition.test(metric(port, name)));
+        await(name).pollInSameThread().until(() -> condition.test(metric(port, name)));
     }
 
-    private static long metric(int port, String name) throws IOException {
+    private static long metric(int port, String name) {
         String start = "quorate_redis_" + name + " ";
         return http(port, "/metrics")
                 .lines()
@@ -86,19 +82,12 @@ final class TestGateway implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The gateway closes such a connection after ten seconds, so a stall of either side can cost the answer. */
-    private static String http(int port, String path) throws IOException {
-        for (int attempt = 1; attempt < HTTP_ATTEMPTS; attempt++) {
-            try {
-                String answer = httpOnce(port, path);
-                if (!answer.isEmpty()) {
-                    return answer;
-                }
-            } catch (SocketException reset) {
-                System.out.println("asking for " + path + " again after " + reset);
-            }
-        }
-        return httpOnce(port, path);
+    /** The gateway closes such a connection after ten seconds, so after a stall of either side the answer needs a new one. */
+    private static String http(int port, String path) {
+        return await(path)
+                .pollInSameThread()
+                .ignoreException(SocketException.class)
+                .until(() -> httpOnce(port, path), answer -> !answer.isEmpty());
     }
 
     private static String httpOnce(int port, String path) throws IOException {

@@ -11,7 +11,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,9 +47,7 @@ final class Valkey implements AutoCloseable {
     }
 
     RespClient client() {
-        SocketChannel channel = await().atMost(TestGateway.PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .ignoreExceptions()
+        SocketChannel channel = await().ignoreExceptions()
                 .until(() -> SocketChannel.open(UnixDomainSocketAddress.of(socket)), Objects::nonNull);
         return new RespClient(Channels.newInputStream(channel), Channels.newOutputStream(channel));
     }

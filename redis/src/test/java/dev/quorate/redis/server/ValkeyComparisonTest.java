@@ -17,11 +17,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same seeded commands go to the gateway and to valkey-server, and must get the same replies, apart from clocks and the order of keys. */
+@Tag("full")
 class ValkeyComparisonTest {
     private static final int COMMANDS_OF_SEED = 300;
 

@@ -14,12 +14,14 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same scripts go to the gateway and to valkey-server, and must get the same replies. */
+@Tag("full")
 class ValkeyScriptsTest {
     /** One a line. Each starts with an absent key, and gets the arguments {@code 10} and {@code 0.25}. */
     private static final String SCRIPTS = """
