@@ -1,7 +1,6 @@
 package dev.quorate.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
@@ -31,7 +30,6 @@ import java.util.stream.Collectors;
 
 /** Changes of a cluster as an operator makes them: staged, planned, looked at, committed, and waited for. */
 public final class Changes {
-    private static final Duration POLL = Duration.ofMillis(100);
 
     private final String test;
     private final Cluster cluster;
@@ -131,7 +129,7 @@ public final class Changes {
 
     /** Collection changes the ring too, which makes a plan stale. So this plans again until a commit succeeds. */
     public void commitBesideCollection(List<StagedChange> changes, Duration patience) {
-        await("the commit")
+        Polls.sparingly("the commit")
                 .atMost(patience)
                 .ignoreException(StatusRuntimeException.class)
                 .untilAsserted(() -> commit(plan(changes)));
@@ -142,7 +140,7 @@ public final class Changes {
         long began = System.nanoTime();
         AtomicReference<String> left = new AtomicReference<>("nothing asked yet");
         try {
-            await("nothing moves any more").atMost(patience).pollInterval(POLL).until(() -> {
+            Polls.sparingly("nothing moves any more").atMost(patience).until(() -> {
                 if (!isDone(asked())) {
                     left.set(asked().id() + ": " + transfers(asked()));
                     return false;
@@ -210,8 +208,7 @@ public final class Changes {
         due.forEach((node, share) -> assertThat((double) slots.get(node))
                 .as("slots of %s, whose share is %.1f", node, share)
                 .isBetween(share - tolerance(share), share + tolerance(share)));
-        await("all nodes know the same owners")
-                .pollInterval(POLL)
+        Polls.sparingly("all nodes know the same owners")
                 .untilAsserted(() -> assertThat(belonging())
                         .allSatisfy(node -> assertThat(ring(node))
                                 .as("ring of %s", node.id())

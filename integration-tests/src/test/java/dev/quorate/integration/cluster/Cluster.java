@@ -1,9 +1,9 @@
 package dev.quorate.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.QuorateClient;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -111,7 +110,7 @@ public final class Cluster implements AutoCloseable {
             administer("user", "rm", "anonymous");
         }
         operator().addUser(seeds());
-        await("all nodes know the user")
+        Polls.sparingly("all nodes know the user")
                 .ignoreException(StatusRuntimeException.class)
                 .until(() -> nodes.stream().allMatch(node -> node.users().equals(List.of(Operator.USER))));
     }
@@ -119,8 +118,7 @@ public final class Cluster implements AutoCloseable {
     private void awaitAllHaveMet() {
         awaitReady();
         // New nodes answer no reads before all have met, since they could be nodes with wiped disks.
-        await("all nodes have met")
-                .pollInterval(Duration.ofMillis(50))
+        Polls.sparingly("all nodes have met")
                 .until(() ->
                         nodes.stream().allMatch(node -> node.status().getState().equals("READY")));
     }
@@ -133,11 +131,17 @@ public final class Cluster implements AutoCloseable {
         awaitReady();
     }
 
+    /** Restarts a node of this JVM as a process, so that the test can kill it. */
+    public void restartAsProcess(ClusterNode node) throws IOException, InterruptedException {
+        node.moveIntoAProcess();
+        restartWith(node, Programs.THIS_RELEASE);
+    }
+
     /** Raises the level, and waits until all nodes have it. */
     public void upgrade() {
         int level = Changes.ask(node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()))
                 .getLevel();
-        await("all nodes have level " + level)
+        Polls.sparingly("all nodes have level " + level)
                 .until(() -> nodes.stream().allMatch(node -> node.cluster().getLevel() == level));
     }
 
@@ -230,7 +234,7 @@ public final class Cluster implements AutoCloseable {
     public void awaitReady(List<ClusterNode> expected) {
         List<String> ids = expected.stream().map(ClusterNode::id).toList();
         List<ClusterNode> waiting = new ArrayList<>(expected);
-        await("readiness of " + ids).pollInterval(Duration.ofMillis(50)).until(() -> {
+        Polls.sparingly("readiness of " + ids).until(() -> {
             for (ClusterNode node : waiting) {
                 if (!node.alive()) {
                     throw new AssertionError(node.id() + " ended instead of getting ready:\n" + node.logTail());
@@ -239,6 +243,11 @@ public final class Cluster implements AutoCloseable {
             waiting.removeIf(node -> node.reaches(ids));
             return waiting.isEmpty();
         });
+    }
+
+    /** The sum of a metric without labels over all nodes. */
+    public double sum(String metric) {
+        return nodes.stream().mapToDouble(node -> node.metric(metric)).sum();
     }
 
     /** The client addresses of all nodes. */
@@ -288,7 +297,7 @@ public final class Cluster implements AutoCloseable {
     public void createBucket(String name, String... options) {
         administer(Stream.concat(Stream.of("bucket", "create", name), Stream.of(options))
                 .toArray(String[]::new));
-        await("all nodes know the bucket " + name)
+        Polls.sparingly("all nodes know the bucket " + name)
                 .until(() -> nodes.stream()
                         .filter(ClusterNode::alive)
                         .allMatch(node -> node.buckets().contains(name)));

@@ -39,7 +39,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,7 +55,7 @@ public final class ClusterNode {
 
     private final int number;
     private final Path folder;
-    private final boolean isProcess;
+    private volatile boolean isProcess;
     private final int clientPort = FreePorts.next();
     private final int peerPort;
     private final int adminPort = FreePorts.next();
@@ -62,7 +64,7 @@ public final class ClusterNode {
     private volatile @Nullable NodeRun run;
     private @Nullable Pauser pauser;
     private @Nullable Path authority;
-    private @Nullable ManagedChannel adminChannel;
+    private final Map<Integer, ManagedChannel> channelsByPort = new TreeMap<>();
 
     ClusterNode(int number, Path folder, int peerPort, boolean isProcess) {
         this.isProcess = isProcess;
@@ -128,8 +130,20 @@ public final class ClusterNode {
 
     /** Later starts run that release: {@link FormerRelease#classPath} or {@link Programs#THIS_RELEASE}. */
     public void install(String classPath) {
-        requireProcess("another release");
+        if (!classPath.equals(Programs.THIS_RELEASE)) {
+            requireProcess("another release");
+        }
         release = classPath;
+    }
+
+    /** Later starts are in this JVM. After its kill, a node needs no process any more. */
+    public void moveIntoThisJvm() {
+        isProcess = false;
+    }
+
+    /** Later starts are in a process. */
+    public void moveIntoAProcess() {
+        isProcess = true;
     }
 
     /** Later calls of the test use TLS, as an admin of the authority in this file. */
@@ -156,8 +170,7 @@ public final class ClusterNode {
 
     /** A crash, without a flush. */
     public void kill() throws InterruptedException {
-        requireProcess("a kill");
-        run().abandon();
+        process("a kill").destroyForcibly();
         awaitEnd();
         endPauses();
     }
@@ -212,7 +225,8 @@ public final class ClusterNode {
     /** It pauses again and again, until it is healed or ends. */
     public void pause(Pauses pauses) throws IOException {
         endPauses();
-        pauser = Pauser.start(process().pid(), process()::isAlive, pauses);
+        Process paused = process("a pause");
+        pauser = Pauser.start(paused.pid(), paused::isAlive, pauses);
     }
 
     /** The syncs of its commit log wait, until it is healed or ends. Nodes of earlier releases ignore this. */
@@ -244,22 +258,29 @@ public final class ClusterNode {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        Process kill =
-                new ProcessBuilder("kill", "-" + name, Long.toString(process().pid())).start();
+        Process kill = new ProcessBuilder(
+                        "kill", "-" + name, Long.toString(process("a signal").pid()))
+                .start();
         assertThat(kill.waitFor()).as("kill -%s %s", name, id()).isZero();
     }
 
-    private Process process() {
-        requireProcess("a signal");
-        return ((ProcessRun) run()).process();
+    private Process process(String need) {
+        if (run() instanceof ProcessRun running) {
+            return running.process();
+        }
+        throw needsAProcess(need);
     }
 
     private void requireProcess(String need) {
         if (!isProcess) {
-            throw new IllegalStateException(
-                    "%s needs a process, but %s runs in this JVM: plan the cluster with inThisJvmExcept(%d)"
-                            .formatted(need, id(), number));
+            throw needsAProcess(need);
         }
+    }
+
+    private IllegalStateException needsAProcess(String need) {
+        return new IllegalStateException(
+                "%s needs a process, but %s runs in this JVM: plan the cluster with inThisJvmExcept(%d)"
+                        .formatted(need, id(), number));
     }
 
     private NodeRun run() {
@@ -347,45 +368,47 @@ public final class ClusterNode {
     }
 
     public <A> A askClientPort(Function<ManagedChannel, A> call) {
-        return ask(clientPort, credentials(), call);
+        return ask(clientPort, call);
+    }
+
+    public <A> A askAdmin(Function<ManagedChannel, A> call) {
+        return ask(adminPort, call);
     }
 
     /** With TLS, calls share a connection until one fails: tests poll often, and the handshakes would take the time of the node's event loops. */
-    public <A> A askAdmin(Function<ManagedChannel, A> call) {
+    private <A> A ask(int port, Function<ManagedChannel, A> call) {
         if (authority == null) {
-            return ask(adminPort, credentials(), call);
+            return ask(port, credentials(), call);
         }
         try {
-            return call.apply(adminChannel());
+            return call.apply(sharedChannel(port));
         } catch (StatusRuntimeException failed) {
             disconnect();
             throw failed;
         }
     }
 
-    private synchronized ManagedChannel adminChannel() {
-        if (adminChannel == null) {
-            requireListening();
-            adminChannel = channel(adminPort, credentials());
+    private synchronized ManagedChannel sharedChannel(int port) {
+        if (!channelsByPort.containsKey(port)) {
+            requireListening(port);
+            channelsByPort.put(port, channel(port, credentials()));
         }
-        return adminChannel;
+        return channelsByPort.get(port);
     }
 
     /** Saves the issuing of a certificate at each poll of a node that is still starting. */
-    private void requireListening() {
+    private void requireListening(int port) {
         try {
-            new Socket("127.0.0.1", adminPort).close();
+            new Socket("127.0.0.1", port).close();
         } catch (IOException refused) {
             throw Status.UNAVAILABLE.withCause(refused).asRuntimeException();
         }
     }
 
-    /** Closes the test's connection to the node. */
+    /** Closes the test's connections to the node. */
     synchronized void disconnect() {
-        if (adminChannel != null) {
-            adminChannel.shutdown();
-            adminChannel = null;
-        }
+        channelsByPort.values().forEach(ManagedChannel::shutdown);
+        channelsByPort.clear();
     }
 
     private ChannelCredentials credentials() {

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.quorate.cli.Kvctl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ final class InJvmLog extends Filter<ILoggingEvent> {
     static {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().next().addFilter(new InJvmLog(context));
+        logGrpcAsANodeDoes();
     }
 
     private final PatternLayout layout = new PatternLayout();
@@ -32,6 +34,16 @@ final class InJvmLog extends Filter<ILoggingEvent> {
         layout.start();
     }
 
+    /** The class of kvctl switches the log of gRPC off when it is loaded, which would hide such lines of the nodes. */
+    private static void logGrpcAsANodeDoes() {
+        try {
+            Class.forName(Kvctl.class.getName());
+        } catch (ClassNotFoundException impossible) {
+            throw new AssertionError(impossible);
+        }
+        java.util.logging.Logger.getLogger("io.grpc").setLevel(null);
+    }
+
     /** For the calling thread, and all threads that descend from it. */
     static void directTo(Path file) {
         FILE.set(file);
@@ -40,7 +52,8 @@ final class InJvmLog extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {
         Path file = FILE.get();
-        if (file == null) {
+        // Whichever thread opens the next channel reports those that any other has lost.
+        if (file == null || event.getLoggerName().endsWith("ManagedChannelOrphanWrapper")) {
             return FilterReply.NEUTRAL;
         }
         try {

@@ -7,7 +7,6 @@ import dev.quorate.cli.local.SecretFile;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.QuorateClient;
-import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +64,7 @@ public final class Operator {
                 "KVCTL_CA",
                 authority().toString(),
                 "KVCTL_TIMEOUT",
-                Patience.LIMIT.toSeconds() + "s",
+                "30s",
                 "XDG_CACHE_HOME",
                 folder.toString());
         return InProcessKvctl.run(folder, environment, arguments);

@@ -1,12 +1,11 @@
 package dev.quorate.integration.cluster;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
 import dev.quorate.proto.kv.v1.Sibling;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Inspects what each owner of a key holds. This does not repair the key, which a read would. */
 public final class Replicas {
-    private static final Duration POLL = Duration.ofMillis(100);
 
     private Replicas() {}
 
@@ -64,9 +62,9 @@ public final class Replicas {
     public static Duration awaitEqual(ClusterNode asked, Collection<String> keys, Duration patience) {
         long began = System.nanoTime();
         AtomicReference<Collection<String>> differing = new AtomicReference<>(keys);
-        await("all owners of " + keys.size() + " keys hold the same")
+        Polls.sparingly("all owners of " + keys.size() + " keys hold the same")
                 .atMost(patience)
-                .pollInterval(POLL)
+                .ignoreException(StatusRuntimeException.class)
                 .until(() -> {
                     // Only keys that still differed, since there are no more writes.
                     differing.set(differing(asked, differing.get()).keySet());

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * A cluster of one node that takes no call without TLS and a token.
+ * A cluster of one node in this JVM that takes no call without TLS and a token.
  *
  * @param token of a user who may write to the bucket {@code default}
  */
@@ -23,7 +23,7 @@ public record SecureNode(Cluster cluster, Path ca, String token) implements Auto
         Path key = Files.createDirectories(folder).resolve("ca.pem");
         SecretFile.write(key, authority.pem());
         Cluster cluster = Cluster.start(
-                folder, ClusterPlan.plaintextAtLevelOne(1, 72).withSettings("tls: {ca: '" + key + "'}\n"));
+                folder, ClusterPlan.plaintextAtLevelOne(1, 72).inThisJvm().withSettings("tls: {ca: '" + key + "'}\n"));
         cluster.upgrade();
         String token = administer("user add shop --write default", cluster, folder)
                 .out()
