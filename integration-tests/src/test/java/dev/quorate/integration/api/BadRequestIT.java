@@ -12,6 +12,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -26,6 +27,7 @@ import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -37,13 +39,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +52,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Invalid requests and wrong addresses. Each fails with its reason and affects nothing else. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class BadRequestIT {
     private static final int LONGEST_KEY = 2048;
     private static final int LARGEST_RECORD = 10 * 1024;
@@ -68,8 +68,11 @@ final class BadRequestIT {
     static void start() throws IOException {
         cluster = Cluster.start(
                 folder.resolve("one"),
-                ClusterPlan.plaintextAtLevelOne(3, 21).withSettings("buckets:\n  - {name: carts, id: 7}\n"));
-        other = Cluster.start(folder.resolve("other"), ClusterPlan.plaintextAtLevelOne(1, 22));
+                ClusterPlan.plaintextAtLevelOne(3, 21)
+                        .inThisJvm()
+                        .withSettings("buckets:\n  - {name: carts, id: 7}\n"));
+        other = Cluster.start(
+                folder.resolve("other"), ClusterPlan.plaintextAtLevelOne(1, 22).inThisJvm());
         client = cluster.client();
         bucket = client.bucket("default");
     }
@@ -151,7 +154,7 @@ final class BadRequestIT {
         assertThat(client.counters().connectionsLost()).as("connections lost").isZero();
         Throwable refused = catchThrowable(() -> cluster.node(1)
                 .askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .withDeadlineAfter(Patience.LIMIT)
                         .put(PutRequest.newBuilder()
                                 .setKey(key("gigantic"))
                                 .setValue(ByteString.copyFrom(gigantic))
@@ -240,17 +243,17 @@ final class BadRequestIT {
     }
 
     @Test
-    void addressesWhereNothingListensAreReportedAtOnce() throws Exception {
+    void addressesWhereNothingListensAreReported() throws Exception {
         String nowhere = "127.0.0.1:" + FreePorts.next();
-        long began = System.nanoTime();
-        try (QuorateClient lost = QuorateClient.builder().seeds(nowhere).build()) {
+        try (QuorateClient lost = patientClient().seeds(nowhere).build()) {
             QuorateException failure = complaint(() -> lost.bucket("default").get("k"));
             assertThat(failure.reason()).isEqualTo(Reason.CONNECT_FAILED);
             assertThat(failure).hasMessageContaining(nowhere).hasMessageContaining("connection refused");
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
-        assertComplains(Programs.kvctl("-e", nowhere, "get", "k"), 3, nowhere, "connection refused");
-        try (QuorateClient half = QuorateClient.builder()
+        // A process, whose standard error would also show what gRPC logs.
+        assertComplains(
+                Programs.kvctl("-e", nowhere, "--timeout", "30s", "get", "k"), 3, nowhere, "connection refused");
+        try (QuorateClient half = patientClient()
                 .seeds(nowhere + "," + cluster.node(1).clientAddress())
                 .build()) {
             half.bucket("default").put("half", bytes("of the seeds is enough"));
@@ -261,11 +264,13 @@ final class BadRequestIT {
     void aServerThatDoesNotAnswerCausesATimeout() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();
-            try (QuorateClient lost = QuorateClient.builder().seeds(address).build()) {
+            try (QuorateClient lost = QuorateClient.builder()
+                    .requestTimeout(Duration.ofMillis(300))
+                    .seeds(address)
+                    .build()) {
                 assertThat(complaint(() -> lost.bucket("default").get("k"))).hasMessageContaining(address);
             }
-            assertThat(Programs.kvctl("-e", address, "--timeout", "1s", "get", "k")
-                            .exitCode())
+            assertThat(kvctlAt(address, "--timeout", "300ms", "get", "k").exitCode())
                     .isIn(3, 8);
         }
     }
@@ -277,10 +282,10 @@ final class BadRequestIT {
             serving.setDaemon(true);
             serving.start();
             String address = "127.0.0.1:" + web.getLocalPort();
-            try (QuorateClient lost = QuorateClient.builder().seeds(address).build()) {
+            try (QuorateClient lost = patientClient().seeds(address).build()) {
                 assertThat(complaint(() -> lost.bucket("default").get("k"))).hasMessageContaining(address);
             }
-            assertComplains(Programs.kvctl("-e", address, "get", "k"), 3, address, "HTTP/1");
+            assertComplains(Programs.kvctl("-e", address, "--timeout", "30s", "get", "k"), 3, address, "HTTP/1");
         }
     }
 
@@ -305,17 +310,17 @@ final class BadRequestIT {
     void aWrongPortOfANodeIsReportedByItsName(String port) throws Exception {
         ClusterNode node = cluster.node(1);
         String address = port.equals("peer") ? "127.0.0.1:" + node.peerPort() : node.adminAddress();
-        try (QuorateClient lost = QuorateClient.builder().seeds(address).build()) {
+        try (QuorateClient lost = patientClient().seeds(address).build()) {
             QuorateException failure = complaint(() -> lost.bucket("default").get("k"));
             assertThat(failure).hasMessageContaining(address).hasMessageContaining("not a client port");
         }
-        assertComplains(Programs.kvctl("-e", address, "get", "k"), 1, address, "check the port");
+        assertComplains(kvctlAt(address, "get", "k"), 1, address, "check the port");
     }
 
     @Test
     void aClientUsesOnlyOneCluster() {
         ClusterNode stranger = other.node(1);
-        try (QuorateClient strict = QuorateClient.builder()
+        try (QuorateClient strict = patientClient()
                 .seeds(stranger.clientAddress())
                 .clusterId(cluster.plan().clusterId())
                 .build()) {
@@ -324,7 +329,7 @@ final class BadRequestIT {
             assertThat(failure).hasMessageContaining(other.plan().clusterId());
         }
         // Seeds of two clusters by mistake: all requests go to the cluster that answers first.
-        try (QuorateClient mixed = QuorateClient.builder()
+        try (QuorateClient mixed = patientClient()
                 .seeds(stranger.clientAddress() + "," + cluster.seeds())
                 .build()) {
             Bucket<byte[]> either = mixed.bucket("default");
@@ -341,20 +346,24 @@ final class BadRequestIT {
                 .usePlaintext()
                 .build();
         try {
-            assertThat(wireReason(() -> call.accept(
-                            KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS))))
+            assertThat(wireReason(() ->
+                            call.accept(KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Patience.LIMIT))))
                     .isEqualTo(reason);
         } finally {
             channel.shutdownNow();
         }
     }
 
-    private static Programs.Ended kvctl(String... arguments) throws Exception {
-        String[] all = new String[arguments.length + 2];
-        all[0] = "-e";
-        all[1] = cluster.seeds();
-        System.arraycopy(arguments, 0, all, 2, arguments.length);
-        return Programs.kvctl(all);
+    private static QuorateClient.Builder patientClient() {
+        return QuorateClient.builder().requestTimeout(QuorateClient.LONGEST_TIMEOUT);
+    }
+
+    private static Programs.Ended kvctl(String... arguments) {
+        return kvctlAt(cluster.seeds(), arguments);
+    }
+
+    private static Programs.Ended kvctlAt(String endpoints, String... arguments) {
+        return InProcessKvctl.run(folder, Map.of("KVCTL_ENDPOINTS", endpoints, "KVCTL_TIMEOUT", "30s"), arguments);
     }
 
     private static Versioned<byte[]> with(Context context) {

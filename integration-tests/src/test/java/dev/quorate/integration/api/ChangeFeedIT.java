@@ -1,8 +1,8 @@
 package dev.quorate.integration.api;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.integration.cluster.Cluster;
@@ -37,16 +37,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The change feed of real nodes, read through the API itself. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class ChangeFeedIT {
     private static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int LOG_BYTES = 1 << 20;
     private static final int KEYS = 12;
 
@@ -58,7 +55,8 @@ final class ChangeFeedIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).withSettings("changes: {maxSize: 1MiB}\n"));
+        cluster = Cluster.start(
+                folder, ClusterPlan.of(3, Trial.SEED).inThisJvmExcept(1).withSettings("changes: {maxSize: 1MiB}\n"));
         while (clients.size() < 2) {
             clients.add(cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
                     .requestTimeout(Duration.ofSeconds(30))
@@ -74,7 +72,7 @@ final class ChangeFeedIT {
 
     @Test
     void copiesOfAllTypesEqualAScanAfterAKillAndOtherLoops() throws Exception {
-        TYPES.forEach(type -> cluster.administer("bucket", "create", type, "--type", type, "--changes", "1h"));
+        TYPES.forEach(type -> cluster.createBucket(type, "--type", type, "--changes", "1h"));
         List<FeedCopy> copies = TYPES.stream().map(FeedCopy::new).toList();
         TYPES.forEach(type -> writeAll(type, "first", WriteOptions.DEFAULT));
         copies.forEach(copy -> assertThat(copy.readUntil(cluster.node(1), ChangesResponse::getComplete))
@@ -84,7 +82,7 @@ final class ChangeFeedIT {
             writeAll(type, "brief", WriteOptions.DEFAULT.withExpireAfter(Duration.ofSeconds(2)));
             writeAll(type, "second", WriteOptions.DEFAULT);
             // Repeated, like the writes, if its outcome is unknown.
-            await().atMost(PATIENCE).pollDelay(Duration.ZERO).ignoreExceptions().until(() -> {
+            sparingly("the delete").ignoreExceptions().until(() -> {
                 clients.get(0).bucket(type).delete("first0");
                 return !scan(type).containsKey("first0");
             });
@@ -104,12 +102,13 @@ final class ChangeFeedIT {
                     victim.configuration(),
                     Files.readString(victim.configuration()).replace("loops: 2", "loops: 3"));
         } finally {
+            victim.moveIntoThisJvm();
             victim.start();
             cluster.awaitReady();
         }
 
         for (FeedCopy copy : copies) {
-            await().atMost(PATIENCE)
+            sparingly("the copy equals a scan")
                     .ignoreException(StatusRuntimeException.class)
                     .untilAsserted(() -> assertThat(copy.readUntil(victim, ChangesResponse::getComplete))
                             .as(copy.bucket)
@@ -131,7 +130,7 @@ final class ChangeFeedIT {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        sparingly("the log is full").untilAsserted(() -> {
             assertThat(cluster.node(2).metric("changes_log_bytes")).isBetween(LOG_BYTES / 2.0, (double) LOG_BYTES);
             assertThatThrownBy(() -> sleeper.ask(cluster.node(2)))
                     .hasMessageContainingAll("The cursor has expired", "changes.maxSize");
@@ -139,7 +138,7 @@ final class ChangeFeedIT {
 
         cluster.administer("bucket", "set", "default", "--changes", "0");
         sleeper.cursor = ByteString.EMPTY;
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        sparingly("the log is deleted").untilAsserted(() -> {
             assertThat(cluster.nodes()).allMatch(node -> node.metric("changes_log_bytes") < LOG_BYTES / 4.0);
             assertThatThrownBy(() -> sleeper.ask(cluster.node(2)))
                     .hasMessageContaining("kvctl bucket set default --changes");
@@ -148,8 +147,7 @@ final class ChangeFeedIT {
 
     /** All clients write the same keys at once. The writes are repeated if one has an unknown outcome. */
     private static void writeAll(String type, String prefix, WriteOptions options) {
-        await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
+        sparingly("the writes")
                 .ignoreException(CompletionException.class)
                 .untilAsserted(() -> clients.stream()
                         .flatMap(client ->
@@ -218,8 +216,7 @@ final class ChangeFeedIT {
         }
 
         Map<String, List<String>> readUntil(ClusterNode node, Predicate<ChangesResponse> last) {
-            await().atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
+            sparingly("the last page")
                     .ignoreException(StatusRuntimeException.class)
                     .until(() -> {
                         ChangesResponse page = ask(node);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ForwardedPortIT {
     @Test
     void theSdkAndKvctlUseTheAddressThatTheyWereGiven(@TempDir Path folder) throws IOException {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(1, 73))) {
+        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(1, 73).inThisJvm())) {
             String nowhere = "127.0.0.1:" + FreePorts.next();
             Path file = cluster.node(1).configuration();
             Files.writeString(file, Files.readString(file).replace("join: {", "join: {client: '" + nowhere + "', "));

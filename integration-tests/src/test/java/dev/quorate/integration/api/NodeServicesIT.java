@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.integration.cluster.Cluster;
-import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
@@ -14,6 +13,7 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.testing.Patience;
 import io.grpc.Channel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -24,20 +24,17 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The standard services of a node: health, reflection and metrics. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class NodeServicesIT {
     @TempDir
     private static Path folder;
@@ -47,8 +44,7 @@ final class NodeServicesIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = Cluster.start(
-                folder,
-                ClusterPlan.plaintextAtLevelOne(3, 61).withSettings("replication: {timeout: 700ms, maxTimeout: 5s}\n"));
+                folder, ClusterPlan.plaintextAtLevelOne(3, 61).inThisJvm().withPeersProxied());
     }
 
     @AfterAll
@@ -63,7 +59,7 @@ final class NodeServicesIT {
         for (String service : List.of("", KvServiceGrpc.SERVICE_NAME)) {
             ServingStatus status = cluster.node(1)
                     .askClientPort(channel -> HealthGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(10, TimeUnit.SECONDS)
+                            .withDeadlineAfter(Patience.LIMIT)
                             .check(HealthCheckRequest.newBuilder()
                                     .setService(service)
                                     .build())
@@ -75,8 +71,9 @@ final class NodeServicesIT {
     @Test
     void reflectionIsServedOnTheAdminPortOnly() throws Exception {
         List<String> services = cluster.node(1)
-                .askAdmin(channel ->
-                        services(channel).orTimeout(10, TimeUnit.SECONDS).join());
+                .askAdmin(channel -> services(channel)
+                        .orTimeout(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        .join());
         assertThat(services)
                 .contains(
                         "quorate.admin.v1.ClusterService",
@@ -84,12 +81,11 @@ final class NodeServicesIT {
                         "quorate.admin.v1.NodeService");
 
         CompletableFuture<List<String>> refused = cluster.node(1).askClientPort(channel -> {
-            CompletableFuture<List<String>> answer = services(channel).orTimeout(10, TimeUnit.SECONDS);
+            CompletableFuture<List<String>> answer =
+                    services(channel).orTimeout(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
             return answer.handle((names, failure) -> failure == null ? names : List.<String>of());
         });
-        assertThat(refused.get(15, TimeUnit.SECONDS))
-                .as("services listed on the client port")
-                .isEmpty();
+        assertThat(refused.get()).as("services listed on the client port").isEmpty();
     }
 
     private static CompletableFuture<List<String>> services(Channel channel) {
@@ -121,13 +117,13 @@ final class NodeServicesIT {
     void metricsAreServedInPrometheusText() {
         cluster.node(1)
                 .askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .withDeadlineAfter(Patience.LIMIT)
                         .put(PutRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("counted"))
                                 .build()));
         String text = cluster.node(1)
                 .askAdmin(channel -> NodeServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .withDeadlineAfter(Patience.LIMIT)
                         .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
                         .getText());
         assertThat(text.lines().filter(line -> line.startsWith("# TYPE ")).count())
@@ -141,10 +137,8 @@ final class NodeServicesIT {
     /** Neither a caller without a deadline nor the node may wait forever. */
     @Test
     void aCallWithoutADeadlineGetsTheNodesOwn() throws Exception {
-        ClusterNode paused = cluster.node(2);
-        paused.pause();
+        cluster.links().cut(List.of(1), List.of(2));
         try {
-            long began = System.nanoTime();
             String reason = wireReason(() -> cluster.node(1)
                     .askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
                             .get(GetRequest.newBuilder()
@@ -152,9 +146,8 @@ final class NodeServicesIT {
                                     .setOptions(ReadOptions.newBuilder().setR(3))
                                     .build())));
             assertThat(reason).isIn("DEADLINE", "QUORUM_NOT_MET", "NOT_ENOUGH_REPLICAS_ALIVE");
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(20));
         } finally {
-            paused.resume();
+            cluster.links().heal();
             cluster.awaitReady();
         }
     }

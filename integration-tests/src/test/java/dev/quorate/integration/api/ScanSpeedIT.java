@@ -1,9 +1,8 @@
 package dev.quorate.integration.api;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -13,50 +12,47 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scans three real nodes that are nearly empty, idle, and serving one light client. The times depend on the machine, so the test reports them, and
- * asserts on the delay that the nodes publish. {@code -Dkeys=200000} gives steadier figures.
+ * Scans three real nodes that are nearly empty, idle, and serving one light client, and asserts on the delay that the nodes publish. A late event loop
+ * rightly delays a scan of many keys, so only {@code -Dlifecycle.full=true} on an idle machine demands that there is none; {@code ScanSpeedTest} does so on
+ * virtual time. {@code -Dkeys=200000} gives steadier figures.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class ScanSpeedIT {
     private static final String TEST = "ScanSpeedIT";
     private static final int KEYS = Integer.getInteger("keys", 5_000);
+    private static final ClusterPlan PLAN = ClusterPlan.of(3, Trial.SEED).withSlots(1024);
     private static final int FEW_KEYS = 3;
     private static final int ROUNDS = 3;
     private static final int WRITES_AT_ONCE = 100;
     private static final String VALUE = "v".repeat(100);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Test
+    void aScanOfANearlyEmptyClusterWithManySlotsIsNotDelayed(@TempDir Path folder) throws IOException {
+        try (Cluster cluster = Cluster.start(folder, PLAN.inThisJvm());
+                QuorateClient client = cluster.client()) {
+            scanNearlyEmpty(cluster, client.bucket("default", Codec.utf8()));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "lifecycle.full", matches = "true")
     void onlyTheHardwareLimitsAScanOfNodesWithTimeToSpare(@TempDir Path folder) throws IOException {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        try (Cluster cluster =
-                        Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).withSlots(1024));
-                QuorateClient client = cluster.authorize(QuorateClient.builder())
-                        .seeds(cluster.seeds())
-                        .requestTimeout(Trial.TIMEOUT)
-                        .build()) {
+        try (Cluster cluster = Cluster.start(folder, PLAN);
+                QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            write(bucket, 0, FEW_KEYS);
-            // The nodes of a new cluster answer no reads until they have compared their slots.
-            await().atMost(PATIENCE).until(() -> sum(cluster, "recovering_slots") == 0);
-            report("nearly empty", bucket, FEW_KEYS);
-            assertThat(delaySeconds(cluster))
-                    .as("delay of a nearly empty cluster")
-                    .isLessThan(0.01);
+            scanNearlyEmpty(cluster, bucket);
 
             write(bucket, FEW_KEYS, FEW_KEYS + KEYS);
             report("idle", bucket, FEW_KEYS + KEYS);
@@ -69,6 +65,14 @@ final class ScanSpeedIT {
         } finally {
             timer.shutdownNow();
         }
+    }
+
+    private static void scanNearlyEmpty(Cluster cluster, Bucket<String> bucket) {
+        write(bucket, 0, FEW_KEYS);
+        // The nodes of a new cluster answer no reads until they have compared their slots.
+        sparingly("no node recovers").until(() -> cluster.sum("recovering_slots") == 0);
+        report("nearly empty", bucket, FEW_KEYS);
+        assertThat(delaySeconds(cluster)).as("delay of a nearly empty cluster").isLessThan(0.01);
     }
 
     private static void write(Bucket<String> bucket, int first, int endExclusive) {
@@ -91,7 +95,7 @@ final class ScanSpeedIT {
 
     /** Other programs can make a loop late for a while, and then a delay is right. */
     private static void awaitAScanWithoutDelay(Cluster cluster, Bucket<String> bucket) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        sparingly("a scan without a delay").untilAsserted(() -> {
             double before = delaySeconds(cluster);
             assertThat(bucket.scan().stream().count()).isEqualTo(FEW_KEYS + KEYS);
             assertThat(delaySeconds(cluster)).isEqualTo(before);
@@ -99,11 +103,6 @@ final class ScanSpeedIT {
     }
 
     private static double delaySeconds(Cluster cluster) {
-        return sum(cluster, "throttle_scan_delay_seconds_total")
-                + sum(cluster, "throttle_scan_read_delay_seconds_total");
-    }
-
-    private static double sum(Cluster cluster, String metric) {
-        return cluster.nodes().stream().mapToDouble(node -> node.metric(metric)).sum();
+        return cluster.sum("throttle_scan_delay_seconds_total") + cluster.sum("throttle_scan_read_delay_seconds_total");
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.integration.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
@@ -44,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "lifecycle.full", matches = "true")
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@Alone
 final class ScanUnderLoadIT {
     private static final String TEST = "ScanUnderLoadIT";
     private static final int KEYS = Integer.getInteger("keys", 1_000_000);

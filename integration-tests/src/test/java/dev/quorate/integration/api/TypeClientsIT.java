@@ -5,53 +5,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
-import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.SharedCluster;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.Transport;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The bucket types through kvctl, and what the conformance suite leaves out of the Java SDK. */
-@ExtendWith(NodeLogs.class)
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@ExtendWith({NodeLogs.class, SharedCluster.Extension.class})
 final class TypeClientsIT {
-    @TempDir
-    private static Path folder;
+    private static final Map<String, String> BUCKETS_BY_TYPE = new TreeMap<>();
 
     private static Cluster cluster;
 
     @BeforeAll
-    static void start() throws IOException {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, 139));
+    static void createBuckets(SharedCluster shared) {
+        cluster = shared.cluster();
         for (String type : List.of("latest", "linearizable", "counter", "set")) {
-            succeeds("bucket create " + type + " --type " + type);
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
+            BUCKETS_BY_TYPE.put(type, shared.newBucket(type));
         }
     }
 
@@ -155,10 +143,11 @@ final class TypeClientsIT {
     void numbersAndSetsNeedNoCodec(Transport transport) {
         String key = transport.name();
         try (QuorateClient client = client().transport(transport).build()) {
-            assertThat(client.bucket("counter").increment(key)).isEqualTo(1);
-            client.bucket("set").add(key, "pen", "lamp", "book");
-            client.bucket("set").remove(key, "lamp");
-            assertThat(client.bucket("set").members(key)).containsExactly("book", "pen");
+            assertThat(client.bucket(BUCKETS_BY_TYPE.get("counter")).increment(key))
+                    .isEqualTo(1);
+            client.bucket(BUCKETS_BY_TYPE.get("set")).add(key, "pen", "lamp", "book");
+            client.bucket(BUCKETS_BY_TYPE.get("set")).remove(key, "lamp");
+            assertThat(client.bucket(BUCKETS_BY_TYPE.get("set")).members(key)).containsExactly("book", "pen");
         }
     }
 
@@ -168,7 +157,7 @@ final class TypeClientsIT {
                 Stream.generate(() -> client().build()).limit(4).toList();
         try {
             List<Bucket<String>> buckets = clients.stream()
-                    .map(client -> client.bucket("linearizable", Codec.utf8()))
+                    .map(client -> client.bucket(BUCKETS_BY_TYPE.get("linearizable"), Codec.utf8()))
                     .toList();
             IntStream.range(0, 60)
                     .mapToObj(each -> buckets.get(each % 4).updateAsync("tally", old -> old == null ? "|" : old + "|"))
@@ -190,8 +179,11 @@ final class TypeClientsIT {
         return exitsWith(0, command);
     }
 
+    /** The word behind {@code -b} is a type, and stands for the bucket of that type. */
     private static String exitsWith(int exitCode, String command) {
-        Ended ended = cluster.kvctl(command.split(" ", -1));
+        String named =
+                Pattern.compile("(?<= -b )\\w+").matcher(command).replaceAll(type -> BUCKETS_BY_TYPE.get(type.group()));
+        Ended ended = cluster.kvctl(named.split(" ", -1));
         assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
         return ended.said();
     }
