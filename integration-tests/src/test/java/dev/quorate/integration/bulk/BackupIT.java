@@ -3,10 +3,10 @@ package dev.quorate.integration.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.sdk.Bucket;
@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -92,7 +93,7 @@ final class BackupIT {
                     null,
                     documented("mkdir -m", "rclone copy", "verify /backup/fetched")
                                     .replace("remote:", "remote/")
-                            + "\nrm -r backup/friday; mv backup/fetched backup/friday");
+                            + "\nrm -r backup/friday && mv backup/fetched backup/friday");
         } else {
             System.out.println(
                     "BackupIT: rclone is not installed, so the backup is restored from where it was written");
@@ -131,7 +132,8 @@ final class BackupIT {
     }
 
     private Cluster start(String name, int nodes, long seed) throws IOException {
-        Cluster cluster = Cluster.start(folder.resolve(name), ClusterPlan.plaintextAtLevelOne(nodes, seed));
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, seed);
+        Cluster cluster = Cluster.start(folder.resolve(name), FULL ? plan : plan.inThisJvm());
         try {
             cluster.upgrade();
             return cluster;
@@ -227,7 +229,6 @@ final class BackupIT {
         Orphans.started(create);
         try {
             await().atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(10))
                     .until(() -> !create.isAlive() || Files.exists(backup.resolve("part-2-0000.zst.tmp")));
         } finally {
             create.destroyForcibly().waitFor();
@@ -265,16 +266,17 @@ final class BackupIT {
     }
 
     private Programs.Ended shell(@Nullable Cluster cluster, String script) throws IOException, InterruptedException {
-        String kvctl = Programs.kvctl().stream().map(ShellWord::of).collect(Collectors.joining(" "));
         Map<String, String> environment =
                 Map.of("KVCTL_ENDPOINTS", cluster == null ? "" : cluster.seeds(), "KVCTL_TIMEOUT", "30s");
-        return Programs.run(
-                List.of("sh", "-ec", "kvctl() { " + kvctl + " \"$@\"; }\n" + script), environment, folder, PATIENCE);
+        return Script.run(script, folder, environment);
     }
 
     /** Writes growing numbers to a few keys, strictly, until it is closed. */
     private static final class Overwrites implements AutoCloseable {
         static final int KEYS = 32;
+
+        /** Leaves the processor to the backup. */
+        private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(50);
 
         private final AtomicLongArray acknowledged = new AtomicLongArray(KEYS);
         private final CompletableFuture<Void> writer;
@@ -295,6 +297,7 @@ final class BackupIT {
                                             .thenRun(() -> acknowledged.set(key, number)))
                                     .toList()
                                     .forEach(CompletableFuture::join);
+                            LockSupport.parkNanos(BETWEEN_ROUNDS.toNanos());
                         }
                     },
                     task -> new Thread(task, "overwrites").start());

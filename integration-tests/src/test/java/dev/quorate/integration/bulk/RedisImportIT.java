@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.integration.cluster.Cluster;
-import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.SharedCluster;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.redis.scripts.Interpreter;
@@ -16,11 +16,12 @@ import dev.quorate.redis.server.Gateway;
 import dev.quorate.redis.server.GatewaySettings;
 import dev.quorate.redis.steps.SdkStore;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,12 +29,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -41,11 +40,9 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.Transaction;
 
-/** A team's move: what {@code kvctl import} takes from a real Redis, a gateway at a real node gives back, with its type and its expiry. */
-@ExtendWith(NodeLogs.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+/** A team's move: what {@code kvctl import} takes from a real Redis, a gateway at real nodes gives back, with its type and its expiry. */
+@ExtendWith({NodeLogs.class, SharedCluster.Extension.class})
 final class RedisImportIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration DEADLINE = Duration.ofSeconds(30);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final List<String> EXPIRING = List.of("session", "limit");
@@ -63,21 +60,21 @@ final class RedisImportIT {
     }
 
     @Test
-    void aGatewayGivesBackWhatWasImported() throws Exception {
+    void aGatewayGivesBackWhatWasImported(SharedCluster shared) throws Exception {
         int port = startRedis();
-        try (Jedis former = connect(port);
-                Cluster cluster = Cluster.start(folder.resolve("cluster"), ClusterPlan.of(1, 54))) {
-            cluster.administer("bucket", "create", "web", "--type", "linearizable");
+        Cluster cluster = shared.cluster();
+        String web = shared.newBucket("linearizable");
+        try (Jedis former = connect(port)) {
             long lastMillis = System.currentTimeMillis() + 86_400_123;
             fill(former, lastMillis);
 
             long startMillis = System.currentTimeMillis();
-            Ended imported = cluster.kvctl("import", "--from", "redis://127.0.0.1:" + port, "--bucket", "web");
+            Ended imported = cluster.kvctl("import", "--from", "redis://127.0.0.1:" + port, "--bucket", web);
             long tookMillis = System.currentTimeMillis() - startMillis;
             assertThat(imported.out()).as("%s", imported).isEqualTo("7 rows imported\n");
 
             try (QuorateClient client = cluster.client();
-                    Gateway gateway = gatewayAt(client);
+                    Gateway gateway = gatewayAt(client, web);
                     Jedis moved = connect(gateway.port())) {
                 assertThat(contents(moved)).hasSize(7).isEqualTo(contents(former));
                 for (String key : EXPIRING) {
@@ -133,15 +130,14 @@ final class RedisImportIT {
         }
     }
 
-    private static Gateway gatewayAt(QuorateClient client) throws IOException {
-        SdkStore store = new SdkStore(client, List.of("web"), DEADLINE);
+    private static Gateway gatewayAt(QuorateClient client, String bucket) throws IOException {
+        SdkStore store = new SdkStore(client, List.of(bucket), DEADLINE);
         store.connect();
         GatewaySettings settings = new GatewaySettings(
                 new InetSocketAddress(LOOPBACK, 0), null, true, DEADLINE, null, null, Capacity.ofHeap(512 << 20));
         return new Gateway(settings, store, Interpreter::open, System.out::println);
     }
 
-    /** Another process may take the port between its choice and the start. */
     private int startRedis() throws IOException {
         Optional<Path> program = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .flatMap(place -> Stream.of(Path.of(place, "redis-server"), Path.of(place, "valkey-server")))
@@ -149,35 +145,23 @@ final class RedisImportIT {
                 .findFirst();
         assumeTrue(program.isPresent(), "needs redis-server or valkey-server");
         Path log = folder.resolve("redis.log");
-        for (int attempt = 0; attempt < 5; attempt++) {
-            int port;
-            try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-                port = free.getLocalPort();
-            }
-            server = new ProcessBuilder(
-                            program.get().toString(),
-                            "--bind",
-                            "127.0.0.1",
-                            "--port",
-                            Integer.toString(port),
-                            "--save",
-                            "")
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            Orphans.started(server);
-            await().atMost(PATIENCE)
-                    .until(() -> !server.isAlive() || Files.readString(log).contains("Ready to accept"));
-            if (server.isAlive()) {
-                return port;
-            }
-        }
-        throw new AssertionError("Redis did not start:\n" + Files.readString(log));
+        int port = FreePorts.next();
+        server = new ProcessBuilder(
+                        program.get().toString(), "--bind", "127.0.0.1", "--port", Integer.toString(port), "--save", "")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Orphans.started(server);
+        await().until(() -> !server.isAlive() || Files.readString(log).contains("Ready to accept"));
+        assertThat(server.isAlive())
+                .as("Redis runs:%n%s", Files.readString(log))
+                .isTrue();
+        return port;
     }
 
     private static Jedis connect(int port) {
-        return new Jedis("127.0.0.1", port, (int) PATIENCE.toMillis());
+        return new Jedis("127.0.0.1", port, (int) Patience.LIMIT.toMillis());
     }
 
     private static byte[] bytes(String text) {

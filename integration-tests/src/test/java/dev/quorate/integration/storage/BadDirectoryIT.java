@@ -22,21 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Data directories on which a node must not start: in use, damaged, or of another node. It names the problem and the file, changes nothing, and
- * starts with all acknowledged writes once the problem is corrected.
+ * starts with all acknowledged writes once the problem is corrected. Only the refused starts are processes, for their output and exit code.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class BadDirectoryIT {
     private static final int KEYS = 50;
     private static final int FRAME_MAGIC = 0x514c4f47;
@@ -53,8 +50,8 @@ final class BadDirectoryIT {
 
     @BeforeEach
     void startWithData() throws IOException {
-        // No flush during the test, so that a killed node has to recover from its log.
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(1, 31);
+        // No flush during the test, so that a crashed node has to recover from its log.
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(1, 31).inThisJvm();
         cluster = Cluster.start(
                 folder,
                 plan.withStorage(
@@ -85,7 +82,7 @@ final class BadDirectoryIT {
 
     @Test
     void aDamagedFrameIsRefusedWithFileOffsetAndLsn() throws Exception {
-        node.kill();
+        stopWithTheFilesOfACrash();
         Path segment = segments().get(0);
         List<Integer> frames = framesOf(segment);
         assertThat(frames).as("frames in %s", segment).hasSizeGreaterThan(3);
@@ -107,7 +104,7 @@ final class BadDirectoryIT {
 
     @Test
     void theAdvisedSalvageOfADamagedLogKeepsTheWritesBeforeTheDamage() throws Exception {
-        node.kill();
+        stopWithTheFilesOfACrash();
         Path segment = segments().get(0);
         String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
         flip(segment, content.indexOf("value" + KEYS / 2));
@@ -123,7 +120,7 @@ final class BadDirectoryIT {
 
     @Test
     void aMissingLogDoesNotCountAsEmpty() throws Exception {
-        node.kill();
+        stopWithTheFilesOfACrash();
         List<Path> segments = segments();
         Path aside = Files.createDirectory(folder.resolve("aside"));
         for (Path segment : segments) {
@@ -228,6 +225,16 @@ final class BadDirectoryIT {
         assertThat(overridden.exitCode()).isZero();
         assertThat(overridden.said()).contains("QUORATE_STORAGE_DRI", "QUORATE_STORAGE_DIR");
         assertEverythingIsThere();
+    }
+
+    /** An idle node writes nothing, so a copy of its files is what a kill would leave. */
+    private void stopWithTheFilesOfACrash() throws IOException, InterruptedException {
+        Path copy = folder.resolve("crashed");
+        Ended copied = Programs.run(List.of("cp", "-Rp", data.toString(), copy.toString()), Map.of());
+        assertThat(copied.exitCode()).as("%s", copied).isZero();
+        assertThat(node.stop()).isZero();
+        node.wipe();
+        Files.move(copy, data);
     }
 
     private Ended run() throws IOException, InterruptedException {
