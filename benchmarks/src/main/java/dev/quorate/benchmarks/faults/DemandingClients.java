@@ -28,7 +28,6 @@ final class DemandingClients {
     private static final List<String> JVM_OPTIONS = List.of(
             "-Xmx1g",
             "-Xmn64m",
-            "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled");
 

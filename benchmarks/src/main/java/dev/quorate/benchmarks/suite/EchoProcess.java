@@ -41,7 +41,6 @@ public final class EchoProcess implements AutoCloseable {
         List<String> options = new ArrayList<>(List.of(
                 "-Xmx256m",
                 "-Xmn64m",
-                "-XX:+UseSerialGC",
                 "-XX:+UseTransparentHugePages",
                 "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled"));
         for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.dev;
 
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.local.SerialCollector;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -27,17 +28,23 @@ final class DetachedProcess {
 
     /** The command for a small JVM with the classes of this one. */
     static List<String> java(String heap, String mainClass) {
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        return java(heap, mainClass, System.getenv());
+    }
+
+    static List<String> java(String heap, String mainClass, Map<String, String> environment) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(SerialCollector.unlessOneIsNamed(environment));
+        command.addAll(List.of(
                 "-Xmx" + heap,
                 "-XX:MaxDirectMemorySize=32m",
-                "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-Duser.language=en",
                 "-cp",
                 System.getProperty("java.class.path"),
-                mainClass);
+                mainClass));
+        return command;
     }
 
     static Process launch(List<String> command, Path directory, Map<String, String> variables, Path log)
