@@ -17,6 +17,7 @@ import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -188,13 +189,13 @@ public final class KubernetesApi {
         try {
             return answer.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new CommandFailure(
-                    ExitCode.DEADLINE,
-                    "the API server " + server + " did not answer within " + DurationConverter.text(timeLimit),
-                    null,
-                    e);
+            throw late(e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
+            if (cause instanceof HttpTimeoutException) {
+                // Connecting has the same time limit, and either of the two may end first.
+                throw late(e);
+            }
             throw new CommandFailure(
                     ExitCode.CANNOT_CONNECT,
                     "no answer from the API server " + server + ": "
@@ -206,6 +207,14 @@ public final class KubernetesApi {
         } finally {
             answer.cancel(true);
         }
+    }
+
+    private CommandFailure late(Exception cause) {
+        return new CommandFailure(
+                ExitCode.DEADLINE,
+                "the API server " + server + " did not answer within " + DurationConverter.text(timeLimit),
+                null,
+                cause);
     }
 
     private HttpClient client() throws IOException {

@@ -2,7 +2,6 @@ package dev.quorate.cli.autoscale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.certificates.Authority;
@@ -11,6 +10,7 @@ import dev.quorate.cli.machines.KubernetesMachines;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.testing.Patience;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -52,7 +52,7 @@ class KubernetesTest {
             node.status = MemberStatus.MEMBER_STATUS_NORMAL;
             node.slots = ModelCluster.SHARE;
         }
-        controller = controller(true, Duration.ofSeconds(30));
+        controller = controller(true);
     }
 
     @AfterEach
@@ -66,11 +66,11 @@ class KubernetesTest {
                 new KubernetesApi(null, account, null, server.environment(), timeLimit), List.of(name));
     }
 
-    private Controller controller(boolean acts, Duration timeLimit) {
+    private Controller controller(boolean acts) {
         Timing timing = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
         return new Controller(
                 cluster,
-                machines("quorate", timeLimit),
+                machines("quorate", Patience.LIMIT),
                 new Controller.Settings(timing, null, acts),
                 () -> cluster.now,
                 event -> log.add(event.kind() + " " + event.text()));
@@ -117,7 +117,7 @@ class KubernetesTest {
 
     @Test
     void withoutActNothingChanges() throws Exception {
-        controller = controller(false, Duration.ofSeconds(30));
+        controller = controller(false);
         want(5, 2);
         assertThat(server.replicas()).isEqualTo(3);
         assertThat(log).containsOnlyOnce("WOULD ask for 5 machines: 5 nodes are wanted, and there are 3");
@@ -131,7 +131,7 @@ class KubernetesTest {
                 .contains(
                         "WAITS cannot ask for 4 machines yet: StatefulSet data/quorate has changed since it was read");
         server.contested = false;
-        Machines late = machines("quorate", Duration.ofSeconds(30));
+        Machines late = machines("quorate", Patience.LIMIT);
         Machine last = late.list().machines().get(2);
         want(4, 1);
         assertThatThrownBy(() -> late.release(last)).isInstanceOf(Machines.NotYet.class);
@@ -161,19 +161,23 @@ class KubernetesTest {
         server.mayPatch = true;
         want(4, 1);
         assertThat(server.replicas()).isEqualTo(4);
-        assertThatThrownBy(() -> machines("other", Duration.ofSeconds(30)).list())
-                .hasMessageContaining("404");
+        assertThatThrownBy(() -> machines("other", Patience.LIMIT).list()).hasMessageContaining("404");
     }
 
     @Test
-    void aSlowOrDeadServerChangesNothingTwice() throws Exception {
-        controller = controller(true, Duration.ofSeconds(1));
+    void anAnswerThatStallsAfterItsHeadersEndsAtTheTimeLimit() {
         server.slow = true;
+
+        assertThatThrownBy(() -> machines("quorate", Duration.ofSeconds(1)).list())
+                .hasMessageEndingWith("did not answer within 1s");
+    }
+
+    @Test
+    void aLostAnswerOrADeadServerChangesNothingTwice() throws Exception {
+        server.losesAnswers = true;
         cluster.wanted.put("rack1", 4);
-        await().pollDelay(Duration.ZERO)
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> !controller.step() && server.replicas() == 4);
-        assertThat(log).anyMatch(line -> line.endsWith("did not answer within 1s"));
+        assertThat(controller.step()).isFalse();
+        assertThat(server.replicas()).isEqualTo(4);
         want(4, 1);
         assertThat(server.replicas()).isEqualTo(4);
 

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +38,10 @@ final class MockKubernetes implements AutoCloseable {
 
     volatile String token = "first";
     volatile boolean mayPatch = true;
-    /** Whether it sends headers and then stalls, after it has made the change. */
+    /** Whether it sends the headers of an answer and then stalls. */
     volatile boolean slow;
+    /** Whether it makes a change, sends the headers of the answer, and closes the connection. */
+    volatile boolean losesAnswers;
     /** Whether somebody else changes the StatefulSet after each GET. */
     volatile boolean contested;
 
@@ -59,7 +62,7 @@ final class MockKubernetes implements AutoCloseable {
         keys.init(store, new char[0]);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(keys.getKeyManagers(), null, null);
-        server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpsServer.create(new InetSocketAddress("127.0.0.1", FreePorts.next()), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         server.setExecutor(threads);
         server.createContext("/", this::handle);
@@ -110,7 +113,11 @@ final class MockKubernetes implements AutoCloseable {
                     answer(exchange, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(answer.status(), body.length);
-            if (slow && exchange.getRequestMethod().equals("PATCH")) {
+            if (losesAnswers && exchange.getRequestMethod().equals("PATCH")) {
+                exchange.getResponseBody().flush();
+                throw new IOException("the answer is lost");
+            }
+            if (slow) {
                 exchange.getResponseBody().flush();
                 closed.await();
             }
