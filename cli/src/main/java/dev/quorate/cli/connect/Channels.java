@@ -33,6 +33,8 @@ final class Channels implements AutoCloseable {
     /** Longer than calls take: the time limit of the call gives the better error. */
     private static final int CONNECT_MILLIS = 120_000;
 
+    private static volatile boolean classesLoaded;
+
     private final Names names;
     private final Map<String, CompletableFuture<InetAddress[]>> resolving = new HashMap<>();
     private final Map<Endpoint, List<Route>> open = new HashMap<>();
@@ -43,11 +45,18 @@ final class Channels implements AutoCloseable {
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
 
-    /** Loads the classes for channels, so that this does not use up the time limit of the first call. */
     Channels(Names names) {
         this.names = names;
-        Endpoint nobody = new Endpoint("127.0.0.1", 1);
-        channel(nobody, InetAddress.getLoopbackAddress()).shutdownNow();
+        loadClasses();
+    }
+
+    /** So that this does not use up the time limit of the first call. */
+    private static void loadClasses() {
+        if (!classesLoaded) {
+            Endpoint nobody = new Endpoint("127.0.0.1", 1);
+            channel(nobody, InetAddress.getLoopbackAddress()).shutdownNow();
+            classesLoaded = true;
+        }
     }
 
     /** A channel to one address of an endpoint. */
