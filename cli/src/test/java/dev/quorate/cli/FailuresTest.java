@@ -3,18 +3,18 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.testing.FreePorts;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +24,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Exit codes and messages when things go wrong. */
 class FailuresTest {
+    /** It has an empty label, so the resolver refuses it without asking a name server. */
+    private static final String UNKNOWN_HOST = "no-such-host..invalid";
+
     @TempDir
     Path folder;
 
@@ -40,13 +43,11 @@ class FailuresTest {
     }
 
     private Run kvctl(String... arguments) {
-        return Run.of(folder, Map.of(), "", arguments);
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint()), "", arguments);
     }
 
-    private static String deadEndpoint() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
+    private static String deadEndpoint() {
+        return "127.0.0.1:" + FreePorts.next();
     }
 
     @Test
@@ -89,7 +90,7 @@ class FailuresTest {
     }
 
     @Test
-    void refusedConnectionNamesTheEndpointAndTheNextStep() throws IOException {
+    void refusedConnectionNamesTheEndpointAndTheNextStep() {
         String dead = deadEndpoint();
         Run run = kvctl("get", "k", "-e", dead);
         assertThat(run.exitCode()).isEqualTo(3);
@@ -100,13 +101,13 @@ class FailuresTest {
 
     @Test
     void unknownHostIsNamed() {
-        Run run = kvctl("get", "k", "-e", "no-such-host.invalid:7400");
+        Run run = kvctl("get", "k", "-e", UNKNOWN_HOST + ":7400");
         assertThat(run.exitCode()).isEqualTo(3);
-        assertThat(run.err()).contains("unknown host no-such-host.invalid");
+        assertThat(run.err()).contains("unknown host " + UNKNOWN_HOST);
     }
 
     @Test
-    void nextEndpointIsAskedWhenOneCannotBeReached() throws IOException {
+    void nextEndpointIsAskedWhenOneCannotBeReached() {
         node.found =
                 GetResponse.newBuilder().addSiblings(FakeNode.sibling("v", "1")).build();
         assertThat(kvctl("get", "k", "-e", deadEndpoint() + "," + node.endpoint()))
@@ -136,21 +137,21 @@ class FailuresTest {
     }
 
     @Test
-    void allEndpointsAreListedWhenNoneAnswers() throws IOException {
+    void allEndpointsAreListedWhenNoneAnswers() {
         String first = deadEndpoint();
-        Run run = kvctl("get", "k", "-e", first + ",no-such-host.invalid");
+        Run run = kvctl("get", "k", "-e", first + "," + UNKNOWN_HOST);
         assertThat(run.exitCode()).isEqualTo(3);
-        assertThat(run.err()).contains("no node could be reached", first, "no-such-host.invalid:7400");
+        assertThat(run.err()).contains("no node could be reached", first, UNKNOWN_HOST + ":7400");
     }
 
+    /** The node returns the status with which gRPC ends a call at its deadline. A short real limit could pass before the connection is open. */
     @Test
     void silenceAfterConnectingIsADeadlineAndLeavesAWriteInDoubt() {
-        // Once before, so that the time goes into waiting and not into loading classes.
-        kvctl("get", "k", "-e", node.endpoint());
-        node.silent = true;
-        Run run = kvctl("put", "k", "v", "-e", node.endpoint(), "--timeout", "2s");
+        node.failure = Status.DEADLINE_EXCEEDED.asRuntimeException();
+        Run run = kvctl("put", "k", "v", "-e", node.endpoint(), "--timeout", "1h");
+        assertThat(node.deadline.timeRemaining(TimeUnit.SECONDS)).isBetween(1800L, 3600L);
         assertThat(run.exitCode()).isEqualTo(8);
-        assertThat(run.err()).contains("connected, but no answer within 2s", "may or may not have been applied");
+        assertThat(run.err()).contains("connected, but no answer within 3600s", "may or may not have been applied");
     }
 
     /** As a stopped process looks: the kernel accepts, and nothing follows. */
@@ -195,9 +196,7 @@ class FailuresTest {
 
     @Test
     void serverWithoutTheServiceHintsAtThePort() throws IOException {
-        Server peers = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .build()
-                .start();
+        Server peers = FakeServers.onAnyPort().build().start();
         try {
             Run run = kvctl("cluster", "ring", "-e", "127.0.0.1:" + peers.getPort());
             assertThat(run.exitCode()).isEqualTo(1);
@@ -244,21 +243,24 @@ class FailuresTest {
     }
 
     @Test
-    void debugAddsTheStackTrace() throws IOException {
+    void debugAddsTheStackTrace() {
         assertThat(kvctl("get", "k", "-e", deadEndpoint(), "--debug").err()).contains("\tat dev.quorate.cli");
     }
 
     @Test
-    void globalOptionsGoBeforeOrAfterTheCommand() throws IOException {
-        assertThat(kvctl("-e", node.endpoint(), "-o", "json", "get", "k").exitCode())
+    void globalOptionsGoBeforeOrAfterTheCommand() {
+        Map<String, String> nowhere = Map.of("KVCTL_ENDPOINTS", deadEndpoint());
+        assertThat(Run.of(folder, nowhere, "", "-e", node.endpoint(), "-o", "json", "get", "k")
+                        .exitCode())
                 .isEqualTo(4);
-        assertThat(kvctl("get", "-e", node.endpoint(), "k", "-o", "json").exitCode())
+        assertThat(Run.of(folder, nowhere, "", "get", "-e", node.endpoint(), "k", "-o", "json")
+                        .exitCode())
                 .isEqualTo(4);
         assertThat(node.gets).hasSize(2);
     }
 
     @Test
-    void flagWinsOverVariable() throws IOException {
+    void flagWinsOverVariable() {
         Run run = Run.of(folder, Map.of("KVCTL_ENDPOINTS", deadEndpoint()), "", "get", "k", "-e", node.endpoint());
         assertThat(run.exitCode()).isEqualTo(4);
     }

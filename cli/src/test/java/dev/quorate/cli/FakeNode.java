@@ -26,6 +26,8 @@ import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -34,8 +36,6 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +51,8 @@ final class FakeNode implements AutoCloseable {
     final List<DeleteRequest> deletes = Collections.synchronizedList(new ArrayList<>());
     volatile GetResponse found = GetResponse.getDefaultInstance();
     volatile StatusRuntimeException failure;
-    volatile boolean silent;
+    /** Of the latest call for one key. */
+    volatile Deadline deadline;
     /** Zero for a server that does not know the service which tells it. */
     volatile int maxRecordBytes;
     /** Told with the limits. */
@@ -72,8 +73,7 @@ final class FakeNode implements AutoCloseable {
 
     FakeNode(UnaryOperator<NettyServerBuilder> security) {
         try {
-            server = security.apply(
-                            NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
+            server = security.apply(FakeServers.onAnyPort())
                     .addService(new Keys())
                     .addService(new Limited())
                     .build()
@@ -215,9 +215,7 @@ final class FakeNode implements AutoCloseable {
         }
 
         private <T> void reply(StreamObserver<T> answer, T response) {
-            if (silent) {
-                return;
-            }
+            deadline = Context.current().getDeadline();
             if (failure != null) {
                 answer.onError(failure);
                 return;

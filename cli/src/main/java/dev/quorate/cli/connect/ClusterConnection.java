@@ -4,7 +4,6 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.Topology;
 import io.grpc.ConnectivityState;
-import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Sends each request to the first reachable node of a list. It does not use the SDK: a tool for operators shows the answer of one node, without retries and
@@ -139,8 +137,7 @@ public final class ClusterConnection implements AutoCloseable {
             identified.add(endpoint);
         }
         try {
-            Deadline deadline = Deadline.after(connecting.remaining().toNanos(), TimeUnit.NANOSECONDS);
-            return call.on(new Stubs(route.channel(), deadline));
+            return call.on(new Stubs(route.channel(), connecting.deadline()));
         } catch (StatusRuntimeException e) {
             RpcFailure failure = RpcFailure.of(endpoint, e, timeout, connected, effect);
             if (failure.ofAnotherCluster() && expected != null && expected.data() != null) {

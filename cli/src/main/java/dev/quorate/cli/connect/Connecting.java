@@ -4,6 +4,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import io.grpc.ConnectivityState;
+import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class Connecting {
 
     private final Channels channels;
     private final Duration timeout;
-    private final long giveUpAtNanos;
+    private final Deadline deadline;
     private final Deque<Endpoint> endpoints;
     private final Deque<Channels.Route> routes = new ArrayDeque<>();
     private final List<Endpoint> lateNames = new ArrayList<>();
@@ -34,7 +35,7 @@ final class Connecting {
     Connecting(Channels channels, List<Endpoint> endpoints, Duration timeout) {
         this.channels = channels;
         this.timeout = timeout;
-        this.giveUpAtNanos = System.nanoTime() + timeout.toNanos();
+        this.deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
         this.endpoints = new ArrayDeque<>(endpoints);
     }
 
@@ -43,7 +44,7 @@ final class Connecting {
         while (!routes.isEmpty() || !endpoints.isEmpty()) {
             if (routes.isEmpty()) {
                 Endpoint endpoint = endpoints.remove();
-                if (await(List.of(endpoint), List.of(), headStartEndNanos(channels.isLate(endpoint)))) {
+                if (await(List.of(endpoint), List.of(), headStartEnd(channels.isLate(endpoint)))) {
                     routes.addAll(open(endpoint));
                 } else {
                     lateNames.add(endpoint);
@@ -51,7 +52,7 @@ final class Connecting {
                 continue;
             }
             Channels.Route route = routes.remove();
-            if (await(List.of(), List.of(route), headStartEndNanos(channels.isLate(route)))) {
+            if (await(List.of(), List.of(route), headStartEnd(channels.isLate(route)))) {
                 channels.late(route, false);
                 return route;
             }
@@ -62,7 +63,7 @@ final class Connecting {
     }
 
     private Channels.@Nullable Route nextLate() {
-        while (!(lateNames.isEmpty() && late.isEmpty()) && await(lateNames, late, giveUpAtNanos)) {
+        while (!(lateNames.isEmpty() && late.isEmpty()) && await(lateNames, late, deadline)) {
             for (Channels.Route route : late) {
                 if (settled(route.channel().getState(true))) {
                     late.remove(route);
@@ -81,9 +82,9 @@ final class Connecting {
     }
 
     /** @param wasLate in an earlier call: then the next one is tried at once */
-    private long headStartEndNanos(boolean wasLate) {
-        long nowNanos = System.nanoTime();
-        return wasLate ? nowNanos : Math.min(giveUpAtNanos, nowNanos + HEAD_START.toNanos());
+    private Deadline headStartEnd(boolean wasLate) {
+        return Deadline.after(wasLate ? 0 : HEAD_START.toNanos(), TimeUnit.NANOSECONDS)
+                .minimum(deadline);
     }
 
     private List<Channels.Route> open(Endpoint endpoint) {
@@ -95,9 +96,14 @@ final class Connecting {
         }
     }
 
+    /** Of the whole call. */
+    Deadline deadline() {
+        return deadline;
+    }
+
     /** The remaining time of the whole call. */
     Duration remaining() {
-        return Duration.ofNanos(Math.max(0, giveUpAtNanos - System.nanoTime()));
+        return Duration.ofNanos(Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
     }
 
     /** Why no request was sent to some nodes. */
@@ -110,7 +116,7 @@ final class Connecting {
     }
 
     /** Waits until a name is resolved, or a connection is open or refused. False when the time is up. */
-    private boolean await(List<Endpoint> names, List<Channels.Route> connections, long untilNanos) {
+    private boolean await(List<Endpoint> names, List<Channels.Route> connections, Deadline until) {
         while (true) {
             CountDownLatch changed = new CountDownLatch(1);
             for (Endpoint name : names) {
@@ -127,7 +133,7 @@ final class Connecting {
                 }
                 route.channel().notifyWhenStateChanged(state, changed::countDown);
             }
-            if (!awaitUninterrupted(changed, untilNanos - System.nanoTime())) {
+            if (!awaitUninterrupted(changed, until.timeRemaining(TimeUnit.NANOSECONDS))) {
                 return false;
             }
         }

@@ -4,12 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quorate.certificates.Authority;
+import dev.quorate.cli.FakeServers;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.proto.admin.v1.GetConfigRequest;
+import dev.quorate.proto.admin.v1.GetConfigResponse;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.testing.Patience;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -26,13 +36,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Which nodes get a call, and how long it may take. */
 class ClusterConnectionTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** Far longer than a test may run, so any answer proves that a call did not wait for its time limit. */
+    private static final Duration AN_HOUR = Duration.ofHours(1);
 
     private static void put(List<Endpoint> endpoints, Duration patience) {
         try (ClusterConnection cluster = new ClusterConnection(endpoints, patience)) {
@@ -55,7 +68,7 @@ class ClusterConnectionTest {
                 folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
 
         try (NamedNode plain = new NamedNode("shop")) {
-            put(List.of(plain.endpoint().with(Credentials.of(options(folder, Map.of()), ca))), PATIENCE);
+            put(List.of(plain.endpoint().with(Credentials.of(options(folder, Map.of()), ca))), Patience.LIMIT);
             assertThat(plain.puts).hasValue(1);
         }
     }
@@ -91,7 +104,7 @@ class ClusterConnectionTest {
         Credentials token = Credentials.NONE.changed(null, new Credentials.User("qt_secret", null, null));
         List<Endpoint> elsewhere = List.of(new Endpoint("db.invalid", 1).with(token));
         try (ClusterConnection cluster = new ClusterConnection(
-                elsewhere, PATIENCE, host -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
+                elsewhere, Patience.LIMIT, host -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
             assertThat(catchThrowableOfType(CommandFailure.class, () -> put(cluster))
                             .text())
                     .contains("without encryption");
@@ -103,13 +116,14 @@ class ClusterConnectionTest {
         try (NamedNode stranger = new NamedNode("blog");
                 NamedNode own = new NamedNode("shop")) {
             Endpoint there = expecting(stranger, "shop", true);
-            CommandFailure failure = catchThrowableOfType(CommandFailure.class, () -> put(List.of(there), PATIENCE));
+            CommandFailure failure =
+                    catchThrowableOfType(CommandFailure.class, () -> put(List.of(there), Patience.LIMIT));
             assertThat(failure.exitCode()).isEqualTo(ExitCode.PRECONDITION);
             assertThat(failure.text())
                     .contains(there.toString(), "cluster blog answers there", "The request was not sent");
             assertThat(failure.nextStep()).contains("kvctl dev up");
 
-            put(List.of(there, expecting(own, "shop", true)), PATIENCE);
+            put(List.of(there, expecting(own, "shop", true)), Patience.LIMIT);
             assertThat(stranger.puts).hasValue(0);
             assertThat(own.puts).hasValue(1);
         }
@@ -120,12 +134,12 @@ class ClusterConnectionTest {
     void nodeThatDoesNotCheckMustIdentifyItselfIfItsProcessIsUnknown() {
         try (NamedNode earlier = new NamedNode("blog").withoutCheck()) {
             CommandFailure failure = catchThrowableOfType(
-                    CommandFailure.class, () -> put(List.of(expecting(earlier, "shop", false)), PATIENCE));
+                    CommandFailure.class, () -> put(List.of(expecting(earlier, "shop", false)), Patience.LIMIT));
             assertThat(failure.text()).contains("cluster blog answers there");
             assertThat(earlier.puts).hasValue(0);
 
             try (ClusterConnection cluster =
-                    new ClusterConnection(List.of(expecting(earlier, "blog", false)), PATIENCE)) {
+                    new ClusterConnection(List.of(expecting(earlier, "blog", false)), Patience.LIMIT)) {
                 earlier.questions.set(0);
                 put(cluster);
                 put(cluster);
@@ -138,7 +152,7 @@ class ClusterConnectionTest {
     @Test
     void addressFromTheUserMayBelongToAnyNode() {
         try (NamedNode node = new NamedNode("blog")) {
-            put(List.of(node.endpoint()), PATIENCE);
+            put(List.of(node.endpoint()), Patience.LIMIT);
             assertThat(node.puts).hasValue(1);
             assertThat(node.questions).hasValue(0);
         }
@@ -154,16 +168,38 @@ class ClusterConnectionTest {
     }
 
     /** The kernel accepts connections for a stopped process, which serves them when it continues. */
+    @Tag("full")
     @Test
     void connectingMayTakeAsLongAsTheCall() throws Exception {
         ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor();
         try (NamedNode node = new NamedNode("shop");
                 PortForwarder paused = new PortForwarder(node.endpoint().port())) {
             var unused = later.schedule(paused::resume, 2500, TimeUnit.MILLISECONDS);
-            put(List.of(new Endpoint("127.0.0.1", paused.port())), PATIENCE);
+            put(List.of(new Endpoint("127.0.0.1", paused.port())), Patience.LIMIT);
             assertThat(node.puts).hasValue(1);
         } finally {
             later.shutdownNow();
+        }
+    }
+
+    @Test
+    void connectionThatOpensAfterTheNextNodeWasTriedIsUsed() throws Exception {
+        try (NamedNode node = new NamedNode("shop");
+                PortForwarder paused = new PortForwarder(node.endpoint().port())) {
+            Channels.Names names = host -> {
+                if (host.equals("unknown")) {
+                    paused.resume();
+                    throw new UnknownHostException(host);
+                }
+                return InetAddress.getAllByName(host);
+            };
+            try (ClusterConnection cluster = new ClusterConnection(
+                    List.of(new Endpoint("127.0.0.1", paused.port()), new Endpoint("unknown", 7400)),
+                    Patience.LIMIT,
+                    names)) {
+                put(cluster);
+            }
+            assertThat(node.puts).hasValue(1);
         }
     }
 
@@ -172,10 +208,8 @@ class ClusterConnectionTest {
         try (NamedNode node = new NamedNode("shop");
                 PortForwarder paused = new PortForwarder(node.endpoint().port());
                 ClusterConnection cluster = new ClusterConnection(
-                        List.of(new Endpoint("127.0.0.1", paused.port()), node.endpoint()), PATIENCE)) {
-            long began = System.nanoTime();
+                        List.of(new Endpoint("127.0.0.1", paused.port()), node.endpoint()), AN_HOUR)) {
             put(cluster);
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(PATIENCE.dividedBy(2));
             assertThat(node.puts).hasValue(1);
         }
     }
@@ -185,11 +219,9 @@ class ClusterConnectionTest {
         CountDownLatch never = new CountDownLatch(1);
         try (NamedNode node = new NamedNode("shop");
                 ClusterConnection cluster = new ClusterConnection(
-                        List.of(new Endpoint("slow", 7400), node.endpoint()), PATIENCE, afterwards(never))) {
-            long began = System.nanoTime();
+                        List.of(new Endpoint("slow", 7400), node.endpoint()), AN_HOUR, afterwards(never))) {
             put(cluster);
             put(cluster);
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(PATIENCE.dividedBy(2));
             assertThat(node.puts).hasValue(2);
         } finally {
             never.countDown();
@@ -209,7 +241,7 @@ class ClusterConnectionTest {
         try (NamedNode node = new NamedNode("shop");
                 ClusterConnection cluster = new ClusterConnection(
                         List.of(new Endpoint("slow", node.endpoint().port()), new Endpoint("unknown", 7400)),
-                        PATIENCE,
+                        Patience.LIMIT,
                         names)) {
             put(cluster);
             assertThat(node.puts).hasValue(1);
@@ -244,45 +276,30 @@ class ClusterConnectionTest {
         };
     }
 
-    /** The administration port accepts connections and does not answer. */
+    /** The administration port ends its call as gRPC does with one that gets no answer. */
     @Test
     void identifyingTheNodeCountsAsTimeOfTheCall() throws Exception {
-        Duration patience = Duration.ofSeconds(4);
-        try (ServerSocket mute = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
-                NamedNode node = new NamedNode("shop").withAdmin("127.0.0.1:" + mute.getLocalPort());
-                ClusterConnection cluster = new ClusterConnection(List.of(expecting(node, "shop", false)), patience)) {
-            long left = cluster.call(Effect.READS, stubs -> stubs.deadline().timeRemaining(TimeUnit.MILLISECONDS));
-            assertThat(left).isBetween(1L, patience.toMillis() / 2);
-        }
-    }
+        AtomicReference<Deadline> ofAdmin = new AtomicReference<>();
+        AtomicReference<Deadline> anHourAfterTheQuestion = new AtomicReference<>();
+        Server admin = FakeServers.onAnyPort()
+                .addService(new NodeServiceGrpc.NodeServiceImplBase() {
+                    @Override
+                    public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> answer) {
+                        ofAdmin.set(Context.current().getDeadline());
+                        anHourAfterTheQuestion.set(Deadline.after(1, TimeUnit.HOURS));
+                        answer.onError(Status.DEADLINE_EXCEEDED.asRuntimeException());
+                    }
+                })
+                .build()
+                .start();
+        try (NamedNode node = new NamedNode("shop").withAdmin("127.0.0.1:" + admin.getPort());
+                ClusterConnection cluster = new ClusterConnection(List.of(expecting(node, "shop", false)), AN_HOUR)) {
+            Deadline ofCall = cluster.call(Effect.READS, Stubs::deadline);
 
-    @Test
-    void everyKindOfAddressIsDialledWithoutAProxy() throws Exception {
-        String host = System.getProperty("https.proxyHost");
-        String port = System.getProperty("https.proxyPort");
-        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                NamedNode node = new NamedNode("shop")) {
-            System.setProperty("https.proxyHost", "127.0.0.1");
-            System.setProperty("https.proxyPort", Integer.toString(proxy.getLocalPort()));
-            put(List.of(new Endpoint("localhost", node.endpoint().port())), PATIENCE);
-            assertThat(node.puts).hasValue(1);
+            assertThat(ofAdmin.get().timeRemaining(TimeUnit.SECONDS)).isLessThanOrEqualTo(AN_HOUR.toSeconds() / 2);
+            assertThat(ofCall).isGreaterThan(ofAdmin.get()).isLessThan(anHourAfterTheQuestion.get());
         } finally {
-            restore("https.proxyHost", host);
-            restore("https.proxyPort", port);
-        }
-        for (String address : List.of("[::1]:1", "[fe80::1%lo]:1", "no_such_host.invalid:1")) {
-            CommandFailure failure = catchThrowableOfType(
-                    CommandFailure.class, () -> put(List.of(Endpoint.parse(address)), Duration.ofSeconds(5)));
-            assertThat(failure.exitCode()).as(address).isEqualTo(ExitCode.CANNOT_CONNECT);
-            assertThat(failure.text()).startsWith(address + ": connect: ");
-        }
-    }
-
-    private static void restore(String property, String value) {
-        if (value == null) {
-            System.clearProperty(property);
-        } else {
-            System.setProperty(property, value);
+            admin.shutdownNow();
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.cli.connect;
 
 import com.google.protobuf.Any;
 import com.google.rpc.ErrorInfo;
+import dev.quorate.cli.FakeServers;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -16,13 +17,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node that belongs to a cluster and takes no calls for another one, as nodes do. */
@@ -39,7 +37,7 @@ final class NamedNode implements AutoCloseable {
     NamedNode(String clusterId) {
         this.clusterId = clusterId;
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            server = FakeServers.onAnyPort()
                     .addService(new NamedKeys())
                     .addService(new Ring())
                     .intercept(new Check())
