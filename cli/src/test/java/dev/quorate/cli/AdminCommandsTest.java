@@ -87,7 +87,7 @@ class AdminCommandsTest {
                         n2       n1   3        195    2023-11-14T22:13:20Z  waits for the owner
                         """);
         assertThat(run.err())
-                .startsWith("n1 does not answer: 127.0.0.1:1: connect")
+                .startsWith("n1 does not answer: " + FakeAdmin.NOBODY + ": connect")
                 .endsWith("3 hints left\n");
         assertThat(kvctl("hints", "ls", "-o", "json").out())
                 .startsWith("{\"keys\":3,\"hints\":[{\"node\":\"n2\",\"owner\":\"n1\",\"keys\":3,\"bytes\":195,"
@@ -141,7 +141,7 @@ class AdminCommandsTest {
                 .startsWith("{\"clusterId\":\"c0ffee\",\"epoch\":1,\"slots\":4,\"replicas\":2,\"answeredBy\":\"n2\","
                         + "\"ringVersion\":1,\"moves\":0,\"paused\":false,\"voters\":[\"n1\"],"
                         + "\"members\":[{\"id\":\"n1\",\"state\":\"UNREACHABLE\",\"ringStatus\":\"NORMAL\","
-                        + "\"problem\":\"127.0.0.1:1: connect:")
+                        + "\"problem\":\"" + FakeAdmin.NOBODY + ": connect:")
                 .contains(
                         "{\"id\":\"n2\",\"state\":\"READY\",\"ringStatus\":\"JOINING\",\"problem\":\"\",\"clientAddress\":\"h2:7400\","
                                 + "\"peerAddress\":\"h2:7401\",\"adminAddress\":\"" + node.endpoint()

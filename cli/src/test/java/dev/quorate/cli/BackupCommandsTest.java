@@ -11,9 +11,8 @@ import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -31,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupCommandsTest {
     private static final int KEYS = 100;
+    /** Gives each scan four pages. Tests that do not depend on pages get one, which saves most of their calls. */
+    private static final int PAGE_KEYS = 30;
 
     @TempDir
     Path folder;
@@ -44,7 +45,8 @@ class BackupCommandsTest {
     void start() throws IOException {
         source = new FakeBuckets();
         target = new FakeBuckets();
-        source.pageKeys = 30;
+        source.pageKeys = Integer.MAX_VALUE;
+        target.pageKeys = PAGE_KEYS;
         backup = folder.resolve("backup");
         source.add("carts");
         for (int i = 0; i < KEYS; i++) {
@@ -62,6 +64,7 @@ class BackupCommandsTest {
 
     @Test
     void restoreBringsBackSiblingsExpiryAndSettings() throws IOException {
+        source.pageKeys = PAGE_KEYS;
         on(source, "bucket", "set", "carts", "--ttl", "1d", "--blind-writes", "reject");
         source.store("carts", "ended", "v", Instant.now().minusSeconds(1));
         Run created = create("--metrics-file", "backup.prom");
@@ -100,18 +103,16 @@ class BackupCommandsTest {
     @Test
     void restoreThroughAForwardedClientPortAsksForTheAdminAddresses() throws IOException {
         create();
-        try (Socket notListening = new Socket()) {
-            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
-            target.adminAddress = "127.0.0.1:" + notListening.getLocalPort();
+        target.adminAddress = "127.0.0.1:" + FreePorts.next();
 
-            assertThat(restore().err())
-                    .contains(target.adminAddress, "admin addresses must be reachable")
-                    .doesNotContain("dev up");
-        }
+        assertThat(restore().err())
+                .contains(target.adminAddress, "admin addresses must be reachable")
+                .doesNotContain("dev up");
     }
 
     @Test
     void bucketWithKeysIsRefusedAndAnotherNameWorks() {
+        source.pageKeys = PAGE_KEYS;
         create();
         Run refused = on(source, "backup", "restore", "backup", "--bucket", "carts");
         assertThat(refused.exitCode()).isEqualTo(6);
@@ -127,6 +128,7 @@ class BackupCommandsTest {
 
     @Test
     void interruptedBackupContinuesAndHasEachKeyOnce() {
+        source.pageKeys = PAGE_KEYS;
         source.pagesLeft = 30;
         Run broken = create("--parallel", "1", "--part-bytes", "1", "--retries", "0", "--metrics-file", "backup.prom");
         assertThat(broken.exitCode()).isEqualTo(5);
@@ -147,6 +149,7 @@ class BackupCommandsTest {
 
     @Test
     void failedPageIsAskedForAgain() {
+        source.pageKeys = PAGE_KEYS;
         source.pagesLeft = 5;
         assertThat(create("--parallel", "1").out()).startsWith("101 keys");
     }
@@ -342,6 +345,7 @@ class BackupCommandsTest {
 
     @Test
     void interruptedBackupOfSomeBucketsContinuesOnlyWithTheSameOnes() {
+        source.pageKeys = PAGE_KEYS;
         source.add("cache");
         // Each scan has four pages, so three scans end before the failure.
         source.pagesLeft = 14;
@@ -424,10 +428,6 @@ class BackupCommandsTest {
     }
 
     private Run on(FakeBuckets cluster, String... arguments) {
-        return Run.of(
-                folder,
-                Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
-                "",
-                arguments);
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "HOME", folder.toString()), "", arguments);
     }
 }

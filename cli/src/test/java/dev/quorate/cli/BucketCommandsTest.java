@@ -43,7 +43,7 @@ class BucketCommandsTest {
     }
 
     private Map<String, String> environment() {
-        return Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "20s");
+        return Map.of("KVCTL_ENDPOINTS", node.endpoint());
     }
 
     private Run kvctl(String line) {
@@ -190,6 +190,7 @@ class BucketCommandsTest {
 
     @Test
     void copyPrintsCountsAsPlainDigitsForScripts() {
+        node.pageKeys = 300;
         node.add("many");
         node.add("to");
         for (int key = 0; key < 1000; key++) {

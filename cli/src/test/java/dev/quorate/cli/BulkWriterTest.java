@@ -205,9 +205,6 @@ class BulkWriterTest {
 
     private Run kvctl(String command) {
         return Run.of(
-                folder,
-                Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
-                "",
-                command.split(" "));
+                folder, Map.of("KVCTL_ENDPOINTS", node.endpoint(), "HOME", folder.toString()), "", command.split(" "));
     }
 }

@@ -20,7 +20,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -310,7 +309,12 @@ class ClusterCommandsTest {
     private Terminal watchedBy(OutputStream reader) {
         PrintStream out = new PrintStream(reader, true, StandardCharsets.UTF_8);
         return new Terminal(
-                InputStream.nullInputStream(), out, out, Map.of("KVCTL_ENDPOINTS", node.endpoint()), folder, true);
+                InputStream.nullInputStream(),
+                out,
+                out,
+                Run.patient(Map.of("KVCTL_ENDPOINTS", node.endpoint())),
+                folder,
+                true);
     }
 
     /** Else a narrow window makes two rows of a line, and each round leaves some of the one before. */
@@ -326,7 +330,6 @@ class ClusterCommandsTest {
 
     /** As with {@code | head}. */
     @Test
-    @Timeout(60)
     void watchingEndsWithItsReader() {
         OutputStream gone = new OutputStream() {
             @Override

@@ -56,7 +56,6 @@ class CredentialsTest {
                 .build();
         node = new FakeNode(server -> server.sslContext(tls).intercept(new Callers()));
         environment.put("KVCTL_ENDPOINTS", node.endpoint());
-        environment.put("KVCTL_TIMEOUT", "30s");
         environment.put("HOME", folder.toString());
     }
 

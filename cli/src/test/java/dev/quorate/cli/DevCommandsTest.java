@@ -9,6 +9,7 @@ import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes of a local cluster, with a script in place of the node: what kvctl does with processes is real. */
 @EnabledOnOs(OS.LINUX)
+@StartsProcesses
 class DevCommandsTest {
     @TempDir
     Path folder;
@@ -126,9 +129,9 @@ class DevCommandsTest {
     @Test
     void processesAreFoundAgainPausedKilledAndStopped() throws IOException {
         nodeIs("exec sleep 600");
-        Run up = kvctl("dev", "up", "--nodes", "1", "--wait", "1s");
+        Run up = kvctl("dev", "up", "--nodes", "1", "--wait", "1ms");
         assertThat(up.exitCode()).isEqualTo(8);
-        assertThat(up.err()).contains("n1 is not ready after 1s");
+        assertThat(up.err()).contains("n1 is not ready after 1ms");
         assertThat(firstNode().get("state").getAsString()).isEqualTo("HANGING");
         long pid = firstNode().get("pid").getAsLong();
 
@@ -159,7 +162,7 @@ class DevCommandsTest {
     @Test
     void pausedProcessesAreStoppedToo() throws IOException {
         nodeIs("exec sleep 600");
-        kvctl("dev", "up", "--nodes", "2", "--wait", "1s");
+        kvctl("dev", "up", "--nodes", "2", "--wait", "1ms");
         long pid = firstNode().get("pid").getAsLong();
         kvctl("dev", "pause", "1");
         Run down = kvctl("dev", "down");
@@ -200,6 +203,7 @@ class DevCommandsTest {
         assertThat(kvctl("dev", "up", "--bucket", "sessions").err()).contains("ended before it was ready");
     }
 
+    @Tag("full")
     @Test
     void proxiedNodesHaveTheirOwnAddressForEachPeer() throws IOException {
         nodeIs("exit 1");
@@ -256,10 +260,11 @@ class DevCommandsTest {
         return Integer.parseInt(address.substring(address.indexOf(':') + 1)) - 7400;
     }
 
+    @Tag("full")
     @Test
     void linksAreCutDisturbedAndHealedAndTheProxyEndsWithTheCluster() throws IOException {
         nodeIs("exec sleep 600");
-        kvctl("dev", "up", "--nodes", "3", "--proxied", "--wait", "1s");
+        kvctl("dev", "up", "--nodes", "3", "--proxied", "--wait", "1ms");
         long proxy = status().get("proxyPid").getAsLong();
 
         Run cut = kvctl("dev", "partition", "1,n2", "3");
@@ -309,7 +314,7 @@ class DevCommandsTest {
     @Test
     void wipeKillsANodeAndDeletesOnlyItsData() throws IOException {
         nodeIs("exec sleep 600");
-        kvctl("dev", "up", "--nodes", "1", "--wait", "1s");
+        kvctl("dev", "up", "--nodes", "1", "--wait", "1ms");
         Path node = folder.resolve(".quorate/dev/n1");
         Files.createDirectories(node.resolve("data/lmdb"));
         Files.writeString(node.resolve("data/lmdb/data.mdb"), "everything");
@@ -388,7 +393,8 @@ class DevCommandsTest {
         assertThat(kvctl("dev", "wipe", "1").exitCode()).isEqualTo(2);
         assertThat(kvctl("get", "k", "--cluster", "north").err()).contains("its clusters are east, west");
         assertThat(kvctl("get", "k", "--cluster", "west").err()).contains("no cluster in");
-        assertThat(kvctl("get", "k", "--cluster", "east", "-e", "127.0.0.1:1").exitCode())
+        assertThat(kvctl("get", "k", "--cluster", "east", "-e", "127.0.0.1:" + FreePorts.next())
+                        .exitCode())
                 .isEqualTo(2);
         assertThat(kvctl("dev", "wipe", "1", "--cluster", "east").err()).contains("kvctl dev start 1 --cluster east");
     }

@@ -1,10 +1,14 @@
 package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which cluster a command acts on, with several folders, with copies, and with ports that are taken. Scripts take the place of the nodes. */
 @EnabledOnOs(OS.LINUX)
+@StartsProcesses
 class DevFoldersTest {
     private static final String CLUSTER = ".quorate/dev";
 
@@ -38,6 +44,7 @@ class DevFoldersTest {
     Path temporary;
 
     private Path shop;
+    private boolean nodesEnd;
 
     @BeforeEach
     void create() throws IOException {
@@ -46,7 +53,21 @@ class DevFoldersTest {
 
     private Run kvctl(Path folder, String... arguments) {
         String home = temporary.toString();
-        return Run.of(folder, Map.of("KVCTL_HOME", home, "HOME", home), "", arguments);
+        Run run = Run.of(folder, Map.of("KVCTL_HOME", home, "HOME", home), "", arguments);
+        if (nodesEnd) {
+            // 'dev up' returns when the first node has ended, and the others may not have got that far.
+            ClusterFolder cluster = new ClusterFolder(folder.resolve(CLUSTER));
+            await().pollInSameThread()
+                    .until(() -> cluster.read().stream()
+                            .flatMap(file -> file.nodes().stream())
+                            .noneMatch(ClusterFile.Node::alive));
+        }
+        return run;
+    }
+
+    private void nodesEndAtOnce() throws IOException {
+        nodeIs("exit 1");
+        nodesEnd = true;
     }
 
     private void nodeIs(String script) throws IOException {
@@ -98,7 +119,7 @@ class DevFoldersTest {
         Path application = Files.createDirectory(temporary.resolve("application"));
         assertThat(kvctl(application, "dev", "pause", "1").err())
                 .contains("no cluster in " + application.resolve(CLUSTER), "next: create one with 'kvctl dev up'");
-        kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1s");
+        kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1ms");
         Path cluster = shop.toRealPath().resolve(CLUSTER);
 
         assertThat(kvctl(application, "dev", "pause", "1"))
@@ -126,7 +147,7 @@ class DevFoldersTest {
     /** As in {@code /}. A missing folder takes the place of one that the user cannot write, since root can write everywhere. */
     @Test
     void dataInTheHomeDirectoryIsDeletedOnlyByName() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         Path missing = temporary.resolve("missing");
         kvctl(missing, "dev", "up", "--nodes", "1");
         Path home = temporary.resolve(CLUSTER);
@@ -149,7 +170,7 @@ class DevFoldersTest {
         Path application = Files.createDirectory(temporary.resolve("application"));
         Path blog = Files.createDirectory(temporary.resolve("blog"));
         for (Path folder : List.of(shop, blog)) {
-            kvctl(folder, "dev", "up", "--nodes", "1", "--wait", "1s");
+            kvctl(folder, "dev", "up", "--nodes", "1", "--wait", "1ms");
         }
         Run kill = kvctl(application, "dev", "kill", "1");
         assertThat(kill.exitCode()).isEqualTo(4);
@@ -163,12 +184,13 @@ class DevFoldersTest {
         assertThat(kvctl(blog, "dev", "kill", "1").exitCode())
                 .as("the cluster of this folder, although only the other one runs")
                 .isEqualTo(6);
-        assertThat(kvctl(application, "dev", "kill", "1").err()).contains(shop.toString(), "n1 killed");
+        assertThat(kvctl(application, "dev", "kill", "1").err())
+                .contains(shop.toRealPath().toString(), "n1 killed");
     }
 
     @Test
     void takenPortsAreReplacedInAllFilesOfTheCluster() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "2");
         JsonObject neighbour = node(shop, 2);
         Path second = shop.resolve(CLUSTER + "/n2/kvnode.yaml");
@@ -201,21 +223,22 @@ class DevFoldersTest {
 
     @Test
     void interruptedChangeOfPortsIsCompleted() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");
         int old = port(node(shop, 1), "clientAddress");
-        Files.writeString(shop.resolve(CLUSTER + "/ports.json"), "{\"" + old + "\":31999}");
+        int fresh = FreePorts.next();
+        Files.writeString(shop.resolve(CLUSTER + "/ports.json"), "{\"" + old + "\":" + fresh + "}");
         kvctl(shop, "dev", "up");
-        assertThat(port(node(shop, 1), "clientAddress")).isEqualTo(31_999);
+        assertThat(port(node(shop, 1), "clientAddress")).isEqualTo(fresh);
         assertThat(Files.readString(shop.resolve(CLUSTER + "/n1/kvnode.yaml")))
-                .contains("client: 127.0.0.1:31999")
+                .contains("client: 127.0.0.1:" + fresh)
                 .doesNotContain("127.0.0.1:" + old + "\n");
     }
 
     @Test
     void commandsInACopyLeaveTheOriginalAlone() throws IOException {
         nodeIs("exec sleep 600");
-        kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1s");
+        kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1ms");
         long pid = node(shop, 1).get("pid").getAsLong();
         Path copy = copy(shop, temporary.resolve("copy"));
 
@@ -244,9 +267,10 @@ class DevFoldersTest {
         return Files.readString(folder.resolve(CLUSTER + "/n" + node + "/kvnode.yaml"));
     }
 
+    @Tag("full")
     @Test
     void copyBecomesAClusterOfItsOwnWhenItStarts() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "2", "--proxied");
         String id = clusterId(shop);
         String before = configuration(shop, 1) + configuration(shop, 2);
@@ -283,7 +307,7 @@ class DevFoldersTest {
     /** The path is the one in the file, but the folder is another one. */
     @Test
     void copyInThePlaceOfARenamedFolderIsNotTakenForIt() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");
         String id = clusterId(shop);
         JsonObject node = node(shop, 1);
@@ -301,7 +325,7 @@ class DevFoldersTest {
     @ParameterizedTest
     @ValueSource(strings = {"link", "  dir: %s", "  dir: \"%s\" # the large one", "  { map: 1GiB, dir: %s }"})
     void dataOutsideTheFolderStaysWithItsCluster(String how) throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "2");
         String id = clusterId(shop);
         Path disk = Files.createDirectory(temporary.resolve("large disk"));
@@ -329,7 +353,7 @@ class DevFoldersTest {
 
     @Test
     void configurationThatAnEditorSavedInUtf16IsNamed() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");
         Path file = shop.resolve(CLUSTER + "/n1/kvnode.yaml");
         String yaml = Files.readString(file);
@@ -349,7 +373,7 @@ class DevFoldersTest {
     /** The files do not show that the folder is a copy, but a node of the original has the port. */
     @Test
     void nodeOfTheSameClusterInAnotherFolderPreventsTheStart() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");
         Path file = shop.resolve(CLUSTER + "/cluster.json");
         try (FakeNode other = new FakeNode()) {
@@ -378,7 +402,7 @@ class DevFoldersTest {
     @Test
     void renamedFolderTakesItsProcessesAlong() throws IOException {
         nodeIs("exec sleep 600");
-        kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1s");
+        kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1ms");
         long pid = node(shop, 1).get("pid").getAsLong();
         Path renamed = Files.move(shop, temporary.resolve("store"));
         assertThat(node(renamed, 1).get("pid").getAsLong()).isEqualTo(pid);
@@ -387,9 +411,10 @@ class DevFoldersTest {
     }
 
     /** Like a node that was started by hand, by another user or in a container. */
+    @Tag("full")
     @Test
     void nodeThatWasStartedElsewhereIsLeftAlone() throws IOException {
-        nodeIs("exit 1");
+        nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");
         Path data = Files.createDirectories(shop.resolve(CLUSTER + "/n1/data"));
         Path lock = Files.writeString(data.resolve("LOCK"), "4711\n");
@@ -434,9 +459,10 @@ class DevFoldersTest {
         Path starts = temporary.resolve("starts");
         nodeIs("echo started >>" + starts + "; exec sleep 600");
         CompletableFuture<Run> other =
-                CompletableFuture.supplyAsync(() -> kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "2s"));
-        Run one = kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "2s");
+                CompletableFuture.supplyAsync(() -> kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "200ms"));
+        Run one = kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "200ms");
         assertThat(List.of(one.exitCode(), other.join().exitCode())).doesNotContain(0);
+        await().until(() -> Files.exists(starts) && Files.size(starts) > 0);
         assertThat(Files.readAllLines(starts)).hasSize(1);
     }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,9 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slow disks and repeated pauses, with a script in place of the node. */
 @EnabledOnOs(OS.LINUX)
+@StartsProcesses
 class DevNodeFaultsTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     @TempDir
     Path folder;
 
@@ -73,7 +73,7 @@ class DevNodeFaultsTest {
     }
 
     private void awaitPaused(boolean paused) {
-        await().atMost(SOON).pollInterval(Duration.ofMillis(7)).until(() -> isPaused() == paused);
+        await().pollInterval(Duration.ofMillis(7)).until(() -> isPaused() == paused);
     }
 
     /** Begins a pause that outlasts the test. Returns the processes that make it. */
@@ -100,9 +100,7 @@ class DevNodeFaultsTest {
     void aDiskIsSlowedStalledAndHealedThroughTheFileThatTheNodeReads() throws IOException {
         up(1);
         Path control = cluster().diskFault(first());
-        await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(cluster().log(first())).content().contains("reads " + control));
+        await().untilAsserted(() -> assertThat(cluster().log(first())).content().contains("reads " + control));
 
         assertThat(succeeds("dev disk 1 --delay 100ms")).contains("n1 has a disk with 100 ms delay", "kvctl dev heal");
         assertThat(control).hasContent("100");
@@ -117,6 +115,7 @@ class DevNodeFaultsTest {
         assertThat(faults().keySet()).isEmpty();
     }
 
+    @Tag("full")
     @Test
     void aNodePausesAgainAndAgain() throws IOException {
         up(1);
@@ -129,6 +128,7 @@ class DevNodeFaultsTest {
         assertThat(faults().get("pauseEveryMillis").getAsLong()).isEqualTo(200);
     }
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"dev heal", "dev resume 1"})
     void endingThePausesContinuesTheNode(String command) throws IOException {
@@ -139,6 +139,7 @@ class DevNodeFaultsTest {
         assertThat(isPaused()).isFalse();
     }
 
+    @Tag("full")
     @Test
     void eachPauseReplacesTheOneBeforeAndHealLeavesOneWithoutAnEnd() throws IOException {
         up(1);
@@ -151,6 +152,7 @@ class DevNodeFaultsTest {
         assertThat(isPaused()).isTrue();
     }
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"dev kill 1", "dev wipe 1", "dev down"})
     void faultsEndWithTheNodeAndLeaveNoProcess(String command) throws IOException {
@@ -163,6 +165,7 @@ class DevNodeFaultsTest {
         assertThat(cluster().diskFault(first())).isEmptyFile();
     }
 
+    @Tag("full")
     @Test
     void aNodeThatCrashedStartsWithoutItsFaults() throws IOException {
         up(1);
@@ -171,12 +174,13 @@ class DevNodeFaultsTest {
         ProcessHandle.of(Objects.requireNonNull(first().process()).pid())
                 .orElseThrow()
                 .destroyForcibly();
-        await().atMost(SOON).until(() -> pausers.stream().noneMatch(ProcessIdentity::alive));
+        await().until(() -> pausers.stream().noneMatch(ProcessIdentity::alive));
         assertThat(faults().keySet()).isEmpty();
         kvctl("dev start 1 --wait 1ms");
         assertThat(cluster().diskFault(first())).isEmptyFile();
     }
 
+    @Tag("full")
     @Test
     void aNodeContinuesIfItsPauserIsKilled() throws IOException {
         up(1);

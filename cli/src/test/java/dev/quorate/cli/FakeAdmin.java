@@ -67,14 +67,12 @@ import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.testing.FreePorts;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -83,7 +81,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** One node of a cluster of two on a real socket, client and administration services on one port; the other is dead. */
 final class FakeAdmin implements AutoCloseable {
-    private static final String NOBODY = "127.0.0.1:1";
+    /** The address of the dead node. */
+    static final String NOBODY = "127.0.0.1:" + FreePorts.next();
+
     private final Server server;
 
     volatile boolean hasAddressOfFirst;
@@ -97,7 +97,7 @@ final class FakeAdmin implements AutoCloseable {
 
     FakeAdmin() {
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            server = FakeServers.onAnyPort()
                     .addService(new TopologyOfTwo())
                     .addService(new ClusterOfTwo())
                     .addService(new FirstNode())

@@ -61,13 +61,10 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -151,7 +148,7 @@ final class FakeBuckets implements AutoCloseable {
 
     FakeBuckets() throws IOException {
         add("default");
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        server = FakeServers.onAnyPort()
                 .addService(service(unary(TopologyServiceGrpc.getGetTopologyMethod(), request -> topology())))
                 .addService(keyService())
                 .addService(bucketService())

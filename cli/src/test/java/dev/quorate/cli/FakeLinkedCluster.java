@@ -16,6 +16,7 @@ import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.testing.FreePorts;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
@@ -24,8 +25,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,8 +45,8 @@ final class FakeLinkedCluster implements AutoCloseable {
 
     FakeLinkedCluster() throws IOException {
         for (String node : List.of("n1", "n2")) {
-            NettyServerBuilder services =
-                    NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            // No other server may take the port of a node that a test stops.
+            NettyServerBuilder services = FakeServers.on(FreePorts.next());
             services.addService(service(unary(TopologyServiceGrpc.getGetTopologyMethod(), request -> topology())));
             services.addService(service(unary(
                     NodeServiceGrpc.getGetNodeStatusMethod(), request -> GetNodeStatusResponse.getDefaultInstance())));

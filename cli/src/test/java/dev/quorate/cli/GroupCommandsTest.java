@@ -49,8 +49,6 @@ class GroupCommandsTest {
         Map<String, String> environment = Map.of(
                 "KVCTL_ENDPOINTS",
                 node.endpoint(),
-                "KVCTL_TIMEOUT",
-                "20s",
                 "XDG_CACHE_HOME",
                 folder.toString(),
                 "XDG_STATE_HOME",

@@ -44,7 +44,7 @@ final class ImportCommandsTest {
     }
 
     private Map<String, String> environment() {
-        return Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "30s");
+        return Map.of("KVCTL_ENDPOINTS", node.endpoint());
     }
 
     private Run kvctl(String in, String command) {
@@ -90,14 +90,14 @@ final class ImportCommandsTest {
         PrintStream out = new PrintStream(said, true, UTF_8);
         CompletableFuture<Integer> exitCode;
         try (PipedOutputStream rows = new PipedOutputStream()) {
-            Terminal terminal = new Terminal(new PipedInputStream(rows), out, out, environment(), folder, false);
+            Terminal terminal =
+                    new Terminal(new PipedInputStream(rows), out, out, Run.patient(environment()), folder, false);
             exitCode = CompletableFuture.supplyAsync(
                     () -> Kvctl.run(terminal, "import", "--format", "jsonl"), task -> new Thread(task).start());
             for (String value : List.of("first", "second")) {
                 rows.write(("{\"key\":\"k\",\"value\":\"" + value + "\"}\n").getBytes(UTF_8));
                 rows.flush();
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> node.values("default", "k").equals(List.of(value)));
+                await().until(() -> node.values("default", "k").equals(List.of(value)));
             }
             action.run();
         }

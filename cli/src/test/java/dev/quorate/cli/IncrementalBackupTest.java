@@ -191,10 +191,6 @@ class IncrementalBackupTest {
     }
 
     private Run on(FakeBuckets cluster, String... arguments) {
-        return Run.of(
-                folder,
-                Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
-                "",
-                arguments);
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "HOME", folder.toString()), "", arguments);
     }
 }

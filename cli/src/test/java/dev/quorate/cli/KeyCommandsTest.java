@@ -44,8 +44,7 @@ class KeyCommandsTest {
     }
 
     private Run kvctl(String... arguments) {
-        return Run.of(
-                folder, Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "20s"), "from stdin\n", arguments);
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint()), "from stdin\n", arguments);
     }
 
     private void holds(Sibling... siblings) {

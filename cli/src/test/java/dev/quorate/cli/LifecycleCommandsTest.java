@@ -42,7 +42,7 @@ class LifecycleCommandsTest {
     }
 
     private Run kvctl(String line) {
-        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "20s"), "", line.split(" "));
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint()), "", line.split(" "));
     }
 
     private List<Long> lifetimes() {

@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A process of its own, since what arguments become depends on the locale in which the JVM starts. */
+@Tag("full")
+@StartsProcesses
 class LocaleTest {
     @TempDir
     Path folder;
@@ -38,17 +41,8 @@ class LocaleTest {
 
     private record Ended(int exitCode, ByteString out, String err) {}
 
-    /** Again where the machine was too busy to connect in time: nothing was sent then. */
-    private Ended kvctl(String locale, String arguments) throws IOException, InterruptedException {
-        Ended result = once(locale, arguments);
-        for (int more = 0; result.exitCode() == 3 && more < 10; more++) {
-            result = once(locale, arguments);
-        }
-        return result;
-    }
-
     /** @param arguments for a shell, which makes any bytes: {@code $(printf 'caf\351')} */
-    private Ended once(String locale, String arguments) throws IOException, InterruptedException {
+    private Ended kvctl(String locale, String arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Path err = folder.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(
@@ -64,7 +58,7 @@ class LocaleTest {
                         "KVCTL_ENDPOINTS",
                         node.endpoint(),
                         "KVCTL_TIMEOUT",
-                        "20s"));
+                        Run.TIMEOUT));
         builder.directory(folder.toFile()).redirectError(err.toFile());
         Process process = builder.start();
         ByteString out = ByteString.copyFrom(process.getInputStream().readAllBytes());

@@ -36,14 +36,11 @@ import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +66,7 @@ class QuestionsTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        server = FakeServers.onAnyPort()
                 .addService(new OneNode())
                 .addService(new GrowingCluster())
                 .addService(new Users())
@@ -145,7 +142,7 @@ class QuestionsTest {
                 folder,
                 inTerminal,
                 () -> byHand);
-        int exitCode = Kvctl.run(terminal, (command + " --timeout 60s").split(" "));
+        int exitCode = Kvctl.run(terminal, (command + " --timeout " + Run.TIMEOUT).split(" "));
         return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 

@@ -43,7 +43,7 @@ final class RedisCommandTest {
                 authority.issueNode(List.of("localhost"), Instant.now()).pem());
         Files.writeString(folder.resolve("password"), "secret\n");
         try (FakeBuckets node = new FakeBuckets()) {
-            Map<String, String> environment = Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "30s");
+            Map<String, String> environment = Map.of("KVCTL_ENDPOINTS", node.endpoint());
 
             Run run = Run.of(folder, environment, "", ("redis --bucket web " + options).split(" "));
 

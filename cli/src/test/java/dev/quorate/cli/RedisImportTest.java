@@ -17,6 +17,8 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.redis.commands.ValueFormat;
 import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,7 +27,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -43,9 +45,11 @@ import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 
 /** Imports from a real Redis or Valkey, which listens on loopback with and without TLS. */
+@Tag("full")
+@StartsProcesses
 final class RedisImportTest {
     private static final String PASSWORD = "s3@cr/et";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final long DAY_SECONDS = 86_400;
 
     @TempDir
     Path folder;
@@ -68,19 +72,13 @@ final class RedisImportTest {
                                 "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=redis -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem")
                         .waitFor())
                 .isZero();
-        // Another process may take a port between the choice and the start.
-        for (int attempt = 0; attempt < 5 && (server == null || !server.isAlive()); attempt++) {
-            try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                    ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                port = one.getLocalPort();
-                tlsPort = other.getLocalPort();
-            }
-            server = launch(program.get() + " --bind 127.0.0.1 --port " + port + " --tls-port " + tlsPort
-                    + " --tls-cert-file ca.pem --tls-key-file key.pem --tls-auth-clients no --requirepass " + PASSWORD);
-            await().atMost(PATIENCE).until(() -> !server.isAlive() || log().contains("Ready to accept"));
-        }
+        port = FreePorts.next();
+        tlsPort = FreePorts.next();
+        server = launch(program.get() + " --bind 127.0.0.1 --port " + port + " --tls-port " + tlsPort
+                + " --tls-cert-file ca.pem --tls-key-file key.pem --tls-auth-clients no --requirepass " + PASSWORD);
+        await().until(() -> !server.isAlive() || log().contains("Ready to accept"));
         assertThat(log()).contains("Ready to accept");
-        redis = new Jedis("127.0.0.1", port, (int) PATIENCE.toMillis());
+        redis = new Jedis("127.0.0.1", port, (int) Patience.LIMIT.toMillis());
         redis.auth(PASSWORD);
     }
 
@@ -103,7 +101,7 @@ final class RedisImportTest {
         redis.select(3);
         redis.mset(IntStream.range(0, 2400).mapToObj(i -> "k" + i / 2).toArray(String[]::new));
         byte[] binary = {0, -1, '\r', '\n'};
-        long endSeconds = Instant.now().getEpochSecond() + 86_400;
+        long endSeconds = Instant.now().getEpochSecond() + DAY_SECONDS;
         redis.set(binary, binary);
         redis.expireAt(binary, endSeconds);
         redis.hset("profile", "a", "b");
@@ -124,7 +122,7 @@ final class RedisImportTest {
                 .isFalse();
         Sibling stored = node.siblings("default", ByteString.copyFrom(binary)).get(0);
         assertThat(stored.getValue().toByteArray()).isEqualTo(binary);
-        assertThat(stored.getExpireTime().getSeconds()).isBetween(endSeconds, endSeconds + PATIENCE.toSeconds());
+        assertThat(stored.getExpireTime().getSeconds()).isBetween(endSeconds, latestEndSeconds());
     }
 
     @Test
@@ -133,7 +131,7 @@ final class RedisImportTest {
         byte[] binary = {0, -1, '\r', '\n'};
         redis.hset("profile", "name", "alice");
         redis.hset("profile".getBytes(UTF_8), binary, binary);
-        long endSeconds = Instant.now().getEpochSecond() + 86_400;
+        long endSeconds = Instant.now().getEpochSecond() + DAY_SECONDS;
         redis.expireAt("profile", endSeconds);
         Map<Bytes, Bytes> fields = new LinkedHashMap<>();
         fields.put(Bytes.utf8("name"), Bytes.utf8("alice"));
@@ -151,7 +149,7 @@ final class RedisImportTest {
         Sibling profile =
                 node.siblings("web", ByteString.copyFromUtf8("profile")).get(0);
         assertThat(profile.getValue().toByteArray()).isEqualTo(hash.array());
-        assertThat(profile.getExpireTime().getSeconds()).isBetween(endSeconds - 1, endSeconds + PATIENCE.toSeconds());
+        assertThat(profile.getExpireTime().getSeconds()).isBetween(endSeconds - 1, latestEndSeconds());
         assertThat(node.siblings("web", ByteString.copyFromUtf8("lookalike"))
                         .get(0)
                         .getValue()
@@ -200,6 +198,11 @@ final class RedisImportTest {
         assertThat(run.exitCode()).as("%s", run).isEqualTo(9);
         assertThat(run.err()).contains("profile: a field of the hash has a TTL of its own");
         assertThat(node.values("web", "profile")).isEmpty();
+    }
+
+    /** An import adds the remaining TTL of at most a day to the time at which it read it, and rounds up. */
+    private static long latestEndSeconds() {
+        return Instant.now().getEpochSecond() + DAY_SECONDS + 1;
     }
 
     private void addLinearizable(String name) {
@@ -269,7 +272,7 @@ final class RedisImportTest {
     /** Runs the action at every hundredth row, while the source is between two reads. */
     private Rows read(String user, Runnable action) throws InterruptedException {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
-        Map<String, String> environment = Map.of("KVCTL_TIMEOUT", "30s", "REDISCLI_AUTH", PASSWORD);
+        Map<String, String> environment = Run.patient(Map.of("REDISCLI_AUTH", PASSWORD));
         GlobalOptions options = new GlobalOptions(
                 new Terminal(InputStream.nullInputStream(), nowhere, nowhere, environment, folder, false));
         Rows rows = new Rows(new HashSet<>(), new HashSet<>(), action);
@@ -300,7 +303,7 @@ final class RedisImportTest {
     private Run kvctl(String password, String from) {
         Run run = Run.of(
                 folder,
-                Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "30s", "REDISCLI_AUTH", password),
+                Map.of("KVCTL_ENDPOINTS", node.endpoint(), "REDISCLI_AUTH", password),
                 "",
                 ("import --debug --from " + from).split(" "));
         assertThat(run.out() + run.err()).doesNotContain(PASSWORD);

@@ -36,7 +36,7 @@ class ScanCommandTest {
     }
 
     private Run kvctl(String... arguments) {
-        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "20s"), "", arguments);
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint()), "", arguments);
     }
 
     private Run continued(Run stopped) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@StartsProcesses
 class WatchCommandTest {
     @TempDir
     Path folder;
@@ -122,10 +123,6 @@ class WatchCommandTest {
     }
 
     private Run on(FakeBuckets cluster, String... arguments) {
-        return Run.of(
-                folder,
-                Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
-                "",
-                arguments);
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "HOME", folder.toString()), "", arguments);
     }
 }

@@ -43,6 +43,17 @@ final class Readiness {
             Consumer<String> progress,
             long beganNanos,
             Duration patience) {
+        this(folder, cluster, logs, progress, beganNanos, patience, new NodeProbe(folder, cluster, NodeProbe.PATIENCE));
+    }
+
+    Readiness(
+            ClusterFolder folder,
+            ClusterFile cluster,
+            NodeLogs logs,
+            Consumer<String> progress,
+            long beganNanos,
+            Duration patience,
+            NodeProbe probe) {
         this.folder = folder;
         this.cluster = cluster;
         this.logs = logs;
@@ -50,7 +61,7 @@ final class Readiness {
         this.beganNanos = beganNanos;
         this.patience = patience;
         this.giveUpAtNanos = beganNanos + patience.toNanos();
-        this.probe = new NodeProbe(folder, cluster, NodeProbe.PATIENCE);
+        this.probe = probe;
     }
 
     /** Until each node serves clients. */

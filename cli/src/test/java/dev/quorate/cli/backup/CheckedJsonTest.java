@@ -29,11 +29,11 @@ class CheckedJsonTest {
         for (int bit = 0; bit < 8 * intact.length; bit++) {
             byte[] flipped = intact.clone();
             flipped[bit / 8] ^= (byte) (1 << bit % 8);
-            assertRefused(Files.write(file, flipped));
+            assertRefused(file, flipped);
         }
         // The last byte is a line end, which carries nothing.
         for (int length = 0; length < intact.length - 1; length++) {
-            assertRefused(Files.write(file, Arrays.copyOf(intact, length)));
+            assertRefused(file, Arrays.copyOf(intact, length));
         }
     }
 
@@ -45,7 +45,10 @@ class CheckedJsonTest {
         assertThat(CheckedJson.read(file, Manifest.newBuilder()).build()).isEqualTo(MANIFEST);
     }
 
-    private static void assertRefused(Path file) {
+    private static void assertRefused(Path file, byte[] content) throws IOException {
+        // Some file systems write a file to the disk at once if it was truncated.
+        Files.delete(file);
+        Files.write(file, content);
         assertThatIOException()
                 .isThrownBy(() -> CheckedJson.read(file, Manifest.newBuilder()))
                 .withMessageContaining("SHA-256");

@@ -3,24 +3,24 @@ package dev.quorate.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every {@code dev up} starts the gateway that the folder records, so one that cannot start must not trap the cluster. */
+@StartsProcesses
 class LocalGatewayTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-
     @TempDir
     private Path temporary;
 
@@ -50,6 +50,6 @@ class LocalGatewayTest {
         ClusterFile cluster = new ClusterFile("id", 1, List.of(), Optional.empty());
         return catchThrowableOfType(
                 CommandFailure.class,
-                () -> new LocalGateway(folder, launcher, line -> {}).start(cluster, PATIENCE, PATIENCE));
+                () -> new LocalGateway(folder, launcher, line -> {}).start(cluster, Patience.LIMIT, Patience.LIMIT));
     }
 }

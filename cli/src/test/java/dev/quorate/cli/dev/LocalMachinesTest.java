@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a controller finds after another one was killed in the middle of a change. Scripts stand in for the nodes. */
 @EnabledOnOs(OS.LINUX)
+@StartsProcesses
 class LocalMachinesTest {
     @TempDir
     Path home;

@@ -2,6 +2,7 @@ package dev.quorate.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.FakeServers;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
@@ -9,11 +10,10 @@ import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ class ReadinessTest {
     void nodeWhoseAdministrationDoesNotAnswerIsNotCalledReady() throws Exception {
         ProcessIdentity process =
                 ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
-        ClusterFile.Node node = new ClusterFile.Node(1, 1, 2, 3, "256m", process);
+        ClusterFile.Node node = node(1, FreePorts.next(), process);
         ClusterFile cluster = new ClusterFile("id", 1, List.of(node), Optional.empty());
         ClusterFolder folder = new ClusterFolder(temporary);
         new Readiness(folder, cluster, new NodeLogs(folder), progress::add, System.nanoTime(), Duration.ofMillis(100))
@@ -63,9 +63,13 @@ class ReadinessTest {
         assertThat(progress).containsExactly("warning: n1: it refuses\nnext: start the others");
     }
 
+    private static ClusterFile.Node node(int number, int adminPort, ProcessIdentity process) {
+        return new ClusterFile.Node(number, FreePorts.next(), FreePorts.next(), adminPort, "256m", process);
+    }
+
     /** Only the first node runs. It knows the time from that answer on. */
     private void awaitTime(int members, int confirmedAnswer) throws Exception {
-        Server admin = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        Server admin = FakeServers.onAnyPort()
                 .addService(new NodeServiceGrpc.NodeServiceImplBase() {
                     @Override
                     public void getNodeStatus(
@@ -86,21 +90,19 @@ class ReadinessTest {
             ProcessIdentity process =
                     ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
             List<ClusterFile.Node> nodes = IntStream.rangeClosed(1, members)
-                    .mapToObj(number ->
-                            new ClusterFile.Node(number, 1, 2, admin.getPort(), "256m", number == 1 ? process : null))
+                    .mapToObj(number -> node(number, admin.getPort(), number == 1 ? process : null))
                     .toList();
             ClusterFile cluster = new ClusterFile("id", members, nodes, Optional.empty());
             ClusterFolder folder = new ClusterFolder(temporary);
-            // Loads the classes, which may take longer than a probe waits.
-            var unused = new NodeProbe(folder, cluster, Duration.ofMinutes(1)).status(nodes.get(0));
-            questions.set(0);
+            NodeProbe probe = new NodeProbe(folder, cluster, Patience.LIMIT);
             new Readiness(
                             folder,
                             cluster,
                             new NodeLogs(folder),
                             progress::add,
                             System.nanoTime(),
-                            Duration.ofMinutes(1))
+                            Patience.LIMIT,
+                            probe)
                     .awaitTime();
         } finally {
             admin.shutdownNow();

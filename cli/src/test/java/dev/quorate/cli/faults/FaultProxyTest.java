@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,20 +18,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Real sockets: node 1 connects to node 2 through the proxy, and the test takes the place of both. */
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 class FaultProxyTest {
     private static final Direction FORTH = new Direction(1, 2);
     private static final Direction BACK = FORTH.reversed();
     /** Nothing must arrive in this time. */
     private static final int SILENCE_MILLIS = 150;
 
+    private static final int PATIENCE_MILLIS = (int) Patience.LIMIT.toMillis();
     private static final byte[] HELLO = {'h', 'e', 'l', 'l', 'o'};
 
     private ServerSocket second;
@@ -38,12 +38,8 @@ class FaultProxyTest {
 
     @BeforeEach
     void start() throws IOException {
-        second = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        proxied = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        second = new ServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
+        proxied = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         proxy = FaultProxy.start(List.of(new Link(1, 2, proxied, (InetSocketAddress) second.getLocalSocketAddress())));
     }
 
@@ -64,7 +60,7 @@ class FaultProxyTest {
 
     private Socket dial() throws IOException {
         Socket socket = new Socket();
-        socket.connect(proxied, 5_000);
+        socket.connect(proxied, PATIENCE_MILLIS);
         return socket;
     }
 
@@ -74,7 +70,7 @@ class FaultProxyTest {
     }
 
     private static void assertArrives(Socket to, byte[] expected) throws IOException {
-        to.setSoTimeout(20_000);
+        to.setSoTimeout(PATIENCE_MILLIS);
         assertThat(to.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
     }
 
@@ -166,7 +162,7 @@ class FaultProxyTest {
             connection.first().close();
             assertNothingArrives(connection.second());
             proxy.heal();
-            connection.second().setSoTimeout(20_000);
+            connection.second().setSoTimeout(PATIENCE_MILLIS);
             assertThat(connection.second().getInputStream().read()).isEqualTo(-1);
         }
     }
@@ -182,7 +178,7 @@ class FaultProxyTest {
             impatient.close();
             await().until(() -> proxy.connections() == 2);
             proxy.heal();
-            second.setSoTimeout(20_000);
+            second.setSoTimeout(PATIENCE_MILLIS);
             try (Socket accepted = second.accept()) {
                 assertArrives(accepted, HELLO);
             }

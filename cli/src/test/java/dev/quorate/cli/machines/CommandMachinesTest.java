@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.cli.StartsProcesses;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@StartsProcesses
 class CommandMachinesTest {
     private static final String ONE =
             "{\n \"name\": \"vm-é\",\n \"host\": \"10.0.0.7\", \"rack\": \"a\", \"since\": \"2030-01-31T12:00:00Z\" }";
@@ -36,7 +39,7 @@ class CommandMachinesTest {
     }
 
     private Machines program(String lines) throws IOException {
-        return program(lines, CommandMachines.TIME_LIMIT);
+        return program(lines, Patience.LIMIT);
     }
 
     @Test
@@ -106,10 +109,10 @@ class CommandMachinesTest {
     @Test
     void aProgramThatHangsIsKilled() {
         assertThatThrownBy(
-                        () -> program("exec sleep 600", Duration.ofMillis(200)).list())
+                        () -> program("exec sleep 602", Duration.ofMillis(200)).list())
                 .hasMessageEndingWith("was killed after 200ms");
         await().until(() -> ProcessHandle.current()
                 .children()
-                .noneMatch(child -> child.info().commandLine().orElse("").endsWith("sleep 600")));
+                .noneMatch(child -> child.info().commandLine().orElse("").endsWith("sleep 602")));
     }
 }
