@@ -40,8 +40,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Each benchmark runs for a moment, which is over before the optimising compiler is of use. -->
-          <argLine>${jvm.flags} ${test.memory} -XX:TieredStopAtLevel=1</argLine>
           <classpathDependencyExcludes>ch.qos.logback:logback-classic</classpathDependencyExcludes>
         </configuration>
       </plugin>

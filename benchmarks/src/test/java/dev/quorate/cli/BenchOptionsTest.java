@@ -3,6 +3,7 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,7 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What measurements refuse before they start anything. */
 class BenchOptionsTest {
     @TempDir
-    Path folder;
+    static Path folder;
+
+    private static WholeTree kvctl;
+
+    @BeforeAll
+    static void buildCommands() {
+        kvctl = new WholeTree(folder);
+    }
 
     @ParameterizedTest
     @CsvSource(
@@ -90,16 +98,16 @@ class BenchOptionsTest {
                 "cold --reads disk | 'disk'",
             })
     void whatCannotBeMeasuredIsAUsageError(String arguments, String message) {
-        Run run = Run.in(folder, terminal -> Kvctl.run(terminal, ("bench " + arguments).split(" ")));
+        Run run = kvctl.run("bench " + arguments);
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.err()).contains(message);
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
-    void soundOptionsFailOnlyForLackOfALauncher() {
+    void soundOptionsFailOnlyForLackOfALauncher(@TempDir Path own) {
         for (String what : new String[] {"curves", "cold"}) {
-            Run run = Run.in(folder, terminal -> Kvctl.run(terminal, "bench", what));
+            Run run = Run.in(own, terminal -> Kvctl.run(terminal, "bench", what));
             assertThat(run.exitCode()).isEqualTo(1);
             assertThat(run.err()).contains("kvnode");
         }

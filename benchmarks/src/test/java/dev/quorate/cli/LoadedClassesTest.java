@@ -8,12 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Benchmarks, simulation and core are on kvctl's class path, and only their own commands load them. */
+@Tag("full")
 class LoadedClassesTest {
     private static final String BENCHMARKS = "dev.quorate.benchmarks.";
     private static final String SIMULATION = "dev.quorate.simulation.";

@@ -14,10 +14,7 @@ import picocli.CommandLine;
 
 /** A command that is built alone does and says the same as in the whole tree. */
 class NamedCommandTest {
-
-    private static Run wholeTree(String... arguments) {
-        return Run.in(Path.of(""), terminal -> Kvctl.allCommands(terminal).execute(arguments));
-    }
+    private static final WholeTree WHOLE_TREE = new WholeTree(Path.of(""));
 
     private static Run kvctl(String... arguments) {
         return Run.in(Path.of(""), terminal -> Kvctl.run(terminal, arguments));
@@ -25,10 +22,7 @@ class NamedCommandTest {
 
     static List<String> commands() {
         List<String> names = new ArrayList<>();
-        Run.in(Path.of(""), terminal -> {
-            collect("", Kvctl.allCommands(terminal), names);
-            return 0;
-        });
+        collect("", WHOLE_TREE.root(), names);
         return names;
     }
 
@@ -54,7 +48,7 @@ class NamedCommandTest {
     }
 
     private static void assertSameHelp(String arguments) {
-        Run expected = wholeTree(arguments.split(" "));
+        Run expected = WHOLE_TREE.run(arguments);
         assertThat(expected.out()).startsWith("Usage: kvctl ");
         assertThat(kvctl(arguments.split(" "))).isEqualTo(expected);
     }
@@ -78,7 +72,7 @@ class NamedCommandTest {
                 "help"
             })
     void mistakesGetTheSameAnswer(String arguments) {
-        Run expected = wholeTree(arguments.split(" "));
+        Run expected = WHOLE_TREE.run(arguments);
         assertThat(expected.out() + expected.err()).isNotEmpty();
         assertThat(kvctl(arguments.split(" "))).isEqualTo(expected);
     }

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -150,19 +152,15 @@ class CompareTest {
                 .isInfinite();
     }
 
-    /** Counts its puts, and fails the operations that one thread starts. */
+    /** Counts its puts, and fails an operation on request. */
     private static final class FakeStore implements Target {
         final AtomicInteger puts = new AtomicInteger();
-        private final Thread failsFor;
-
-        FakeStore(Thread failsFor) {
-            this.failsFor = failsFor;
-        }
+        final AtomicBoolean failsNext = new AtomicBoolean();
 
         @Override
         public void start(Target.Operation operation, byte[] key, Target.Completion completion) {
             puts.addAndGet(operation == Target.Operation.PUT ? 1 : 0);
-            if (Thread.currentThread().equals(failsFor)) {
+            if (failsNext.getAndSet(false)) {
                 completion.completed("MISSING");
             } else {
                 CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS).execute(() -> completion.completed(null));
@@ -175,12 +173,15 @@ class CompareTest {
 
     @Test
     void theFirstRoundIsDroppedAndAFailureOutsideOfTheMeasuredStretchCounts() throws InterruptedException {
-        // Only the first operation of a turn starts on the thread of the test.
-        FakeStore failsAtFirst = new FakeStore(Thread.currentThread());
+        FakeStore failsAtFirst = new FakeStore();
         Contender store = new Contender("store", StoreSetting.ETCD, failsAtFirst, ServerProcesses.none());
         List<String> progress = new ArrayList<>();
+        Consumer<String> atStartOfRound = line -> {
+            progress.add(line);
+            failsAtFirst.failsNext.set(true);
+        };
 
-        new StoreTurns(List.of(store), ONLY_GETS, 1, progress::add).measure(1, Duration.ofMillis(1), new Margin());
+        new StoreTurns(List.of(store), ONLY_GETS, 1, atStartOfRound).measure(1, Duration.ofMillis(1), new Margin());
 
         assertThat(progress).containsExactly("warming up", "round 1/1");
         assertThat(store.figures().turns()).extracting(Sample::failures).containsExactly(Map.of("MISSING", 1L));
@@ -188,8 +189,8 @@ class CompareTest {
 
     @Test
     void valkeyIsLoadedThroughTheClientThatBatches() throws InterruptedException {
-        FakeStore pooled = new FakeStore(null);
-        FakeStore batched = new FakeStore(null);
+        FakeStore pooled = new FakeStore();
+        FakeStore batched = new FakeStore();
         List<Contender> valkey = List.of(
                 new Contender("pooled", StoreSetting.VALKEY, pooled, ServerProcesses.none()),
                 new Contender("batched", StoreSetting.VALKEY_BATCHED, batched, ServerProcesses.none()));

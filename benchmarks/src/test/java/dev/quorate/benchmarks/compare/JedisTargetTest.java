@@ -7,18 +7,19 @@ import dev.quorate.benchmarks.cluster.Programs;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Target.Operation;
+import dev.quorate.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 
 /** Against a real Valkey: an operation counts only if it did what the comparison says. */
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("full")
 class JedisTargetTest {
     private static final String PROGRAM = "valkey-server";
 
@@ -28,7 +29,7 @@ class JedisTargetTest {
         assumeTrue(Programs.output(folder, PROGRAM, "--version").isPresent(), "needs " + PROGRAM);
         try (ValkeyCluster valkey = new ValkeyCluster(folder.resolve("valkey"), PROGRAM)) {
             valkey.start();
-            try (Target patient = connect(valkey, batched, Duration.ofMinutes(1));
+            try (Target patient = connect(valkey, batched, Patience.LIMIT);
                     Target hasty = connect(valkey, batched, Duration.ofMillis(50))) {
                 assertThat(Loads.once(Operation.PUT, patient, 0, 300)).isEmpty();
                 assertThat(Loads.once(Operation.GET, patient, 0, 307)).isEqualTo(Map.of("MISSING", 7L));
@@ -44,16 +45,20 @@ class JedisTargetTest {
         assertThat(folder).isEmptyDirectory();
     }
 
-    /** At a second for each batch, as with WAITAOF alone, this would exceed the time limit of the class. */
+    /** Without other writers, WAITAOF alone takes up to a second, and after WAIT it does not. The slow log of Valkey lists the commands, the latest first. */
     @Test
     void aBatchNeedsNoOtherWriterToBeConfirmed(@TempDir Path folder) throws Exception {
         assumeTrue(Programs.output(folder, PROGRAM, "--version").isPresent(), "needs " + PROGRAM);
         try (ValkeyCluster valkey = new ValkeyCluster(folder.resolve("valkey"), PROGRAM)) {
             valkey.start();
-            try (Target target = connect(valkey, true, Duration.ofMinutes(1))) {
-                for (int key = 0; key < 400; key++) {
-                    assertThat(Loads.once(Operation.PUT, target, key, key + 1)).isEmpty();
-                }
+            try (Target target = connect(valkey, true, Patience.LIMIT);
+                    Jedis primary = JedisTarget.connect(valkey.address(1), Patience.LIMIT)) {
+                primary.configSet(Map.of("slowlog-log-slower-than", "0", "slowlog-max-len", "100000"));
+                assertThat(Loads.once(Operation.PUT, target, 0, 1)).isEmpty();
+
+                assertThat(primary.slowlogGet(-1))
+                        .extracting(entry -> entry.getArgs().get(0))
+                        .containsSubsequence("WAITAOF", "WAIT", "SET");
             }
         }
     }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +84,7 @@ class LoopsTest {
         stopping.start();
         first.subList(1, 5).forEach(each -> each.completed(null));
         // The loop waits for operations that are in flight when it stops.
-        Awaitility.await().atMost(10, TimeUnit.SECONDS).until(() -> {
+        Awaitility.await().until(() -> {
             target.answerAll();
             return !stopping.isAlive();
         });
@@ -97,7 +96,7 @@ class LoopsTest {
         AtomicInteger started = new AtomicInteger();
         ClosedLoop loop = Loads.closed(answering("OVERLOADED", started), 2, Mix.onlyGets(), KEYS, 1);
         loop.start();
-        Awaitility.await().atMost(10, TimeUnit.SECONDS).until(() -> started.get() >= 6);
+        Awaitility.await().until(() -> started.get() >= 6);
         loop.stop();
         Recording.Interval interval = loop.recording().take();
         assertThat(interval.failures()).containsOnlyKeys("OVERLOADED");
@@ -167,23 +166,13 @@ class LoopsTest {
     @Test
     void openLoopCountsTheDelayOfOperationsThatWereDueDuringAStall() throws Exception {
         Stalled target = new Stalled();
-        OpenLoop loop = new OpenLoop(target, Work.random(Mix.onlyGets(), KEYS, 1), 2000);
+        OpenLoop loop = new OpenLoop(target, Work.once(Operation.GET, 0, 1, 400), 2000);
         loop.start();
-        Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> target.waiting.size() >= 400);
+        Awaitility.await().until(() -> target.waiting.size() == 400);
         target.answerAll();
-        AtomicBoolean stopped = new AtomicBoolean();
-        Thread answering = new Thread(() -> {
-            while (!stopped.get()) {
-                target.answerAll();
-                Thread.onSpinWait();
-            }
-        });
-        answering.start();
-        loop.stop();
-        stopped.set(true);
-        answering.join();
+        loop.awaitEnd();
         Recording.Interval interval = loop.recording().take();
-        assertThat(interval.response().getTotalCount()).isGreaterThanOrEqualTo(400);
+        assertThat(interval.response().getTotalCount()).isEqualTo(400);
         // 400 operations at 2000 per second began over 200 ms, evenly: half of them waited at least half of that.
         assertThat(interval.response().getValueAtPercentile(75)).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(20));
         assertThat(interval.response().getMaxValue()).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(150));

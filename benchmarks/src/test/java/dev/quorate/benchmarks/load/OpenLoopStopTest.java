@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,9 +29,7 @@ class OpenLoopStopTest {
         loop.start();
         started.acquire();
         // Until the pacer waits for the second operation.
-        while (pacer.get().getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        await().until(() -> pacer.get().getState() == Thread.State.TIMED_WAITING);
         loop.stop();
 
         assertThat(started.availablePermits()).isZero();
