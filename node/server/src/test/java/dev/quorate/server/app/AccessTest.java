@@ -48,6 +48,7 @@ import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.server.access.Access;
 import dev.quorate.server.access.MethodRights;
 import dev.quorate.server.config.Address;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -79,7 +80,6 @@ import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -275,7 +275,7 @@ class AccessTest {
         private final ClientCall<Q, A> call;
 
         OpenCall(Channel channel, MethodDescriptor<Q, A> method) {
-            call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
+            call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(Patience.LIMIT));
             call.start(this, new Metadata());
             call.request(Integer.MAX_VALUE);
         }
@@ -624,19 +624,18 @@ class AccessTest {
                         .setNumber(3)
                         .build()));
 
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(Files.readAllLines(audit).stream()
-                                .filter(line -> line.contains("audited"))
-                                .map(line -> line.replaceAll("\"time\":\"20[^\"]*Z\",|:[0-9]{4,5}(?=\")", "")
-                                        .replace('"', '\'')))
-                        .containsExactly(
-                                "{'node':'n1','event':'call','certificate':'admin alice','address':'127.0.0.1','method':"
-                                        + "'quorate.admin.v1.UserService/CreateUser','request':{'user':{'name':'audited','rights':"
-                                        + "[{'bucket':'carts','prefix':'eu-','write':true}],'tokens':[{'sha256':'(hidden)'}]}},"
-                                        + "'result':'OK'}",
-                                "{'node':'n1','event':'call','user':'root','address':'127.0.0.1','method':"
-                                        + "'quorate.admin.v1.UserService/RevokeToken','request':{'name':'audited','number':3},"
-                                        + "'result':'CHANGE_REFUSED'}"));
+        await().untilAsserted(() -> assertThat(Files.readAllLines(audit).stream()
+                        .filter(line -> line.contains("audited"))
+                        .map(line -> line.replaceAll("\"time\":\"20[^\"]*Z\",|:[0-9]{4,5}(?=\")", "")
+                                .replace('"', '\'')))
+                .containsExactly(
+                        "{'node':'n1','event':'call','certificate':'admin alice','address':'127.0.0.1','method':"
+                                + "'quorate.admin.v1.UserService/CreateUser','request':{'user':{'name':'audited','rights':"
+                                + "[{'bucket':'carts','prefix':'eu-','write':true}],'tokens':[{'sha256':'(hidden)'}]}},"
+                                + "'result':'OK'}",
+                        "{'node':'n1','event':'call','user':'root','address':'127.0.0.1','method':"
+                                + "'quorate.admin.v1.UserService/RevokeToken','request':{'name':'audited','number':3},"
+                                + "'result':'CHANGE_REFUSED'}"));
         assertThat(Files.readString(audit))
                 .contains("\"refused call\"", UNKNOWN)
                 .doesNotContain("ListUsers\",\"request");

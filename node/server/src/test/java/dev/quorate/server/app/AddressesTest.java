@@ -27,7 +27,6 @@ import dev.quorate.testing.FreePorts;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose addresses change, and rings that hold addresses which are none. */
 class AddressesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String TOKEN = "a-token-of-this-test";
 
     @TempDir
@@ -66,7 +64,7 @@ class AddressesTest {
                 JoinedFile.SETTINGS.write(data, clusterSettings(node, ring).encode());
                 nodes.startWith(node, joining(entries.get(node - 1), entries.get(2 - node)));
             }
-            await().atMost(SOON).until(() -> cluster(nodes, 1, 2).getReachable());
+            await().until(() -> cluster(nodes, 1, 2).getReachable());
             String[] reasons = {
                 "'10.0.0.256:7401' is not a valid IPv4 address",
                 "'kv 4:7401' has a host name with characters other than",
@@ -122,7 +120,7 @@ class AddressesTest {
         nodes.stop(moving);
         nodes.startWith(moving, yaml);
         for (int other : others) {
-            await("n" + other + " finds n" + moving).atMost(SOON).until(() -> {
+            await("n" + other + " finds n" + moving).until(() -> {
                 dev.quorate.proto.admin.v1.Member member = cluster(nodes, other, moving);
                 return member.getReachable() && member.getPeerAddress().equals("127.0.0.1:" + ports.get(1));
             });
@@ -139,7 +137,6 @@ class AddressesTest {
                 .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
                 .build();
         await("all owners answer")
-                .atMost(SOON)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> {
                     nodes.kv(others[0])

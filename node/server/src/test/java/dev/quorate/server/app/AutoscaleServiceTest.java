@@ -20,7 +20,6 @@ import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -28,8 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class AutoscaleServiceTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @TempDir
     private Path folder;
 
@@ -87,7 +84,7 @@ final class AutoscaleServiceTest {
         assertThat(cluster().getPlan(GetPlanRequest.getDefaultInstance()).getChangesList())
                 .hasSize(1);
         nodes.stop(2);
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             GetPlanResponse plan = cluster().getPlan(GetPlanRequest.getDefaultInstance());
             assertThat(plan.getPlanId()).isEmpty();
             assertThat(plan.getWarningsList()).singleElement().asString().contains("are down", "n2");

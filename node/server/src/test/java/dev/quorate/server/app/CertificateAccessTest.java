@@ -17,6 +17,7 @@ import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.tls.TestCertificates;
+import dev.quorate.testing.Patience;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -171,7 +172,7 @@ class CertificateAccessTest {
     /** A stream that has had its first answer. */
     private Iterator<?> watch(Address port, Credential own) {
         Iterator<?> stream = HealthGrpc.newBlockingStub(tls.to(port, authority, own))
-                .withDeadlineAfter(Duration.ofSeconds(50))
+                .withDeadlineAfter(Patience.LIMIT)
                 .watch(HealthCheckRequest.getDefaultInstance());
         stream.next();
         return stream;

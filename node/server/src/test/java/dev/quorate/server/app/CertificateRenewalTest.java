@@ -10,6 +10,7 @@ import dev.quorate.certificates.Credential;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,7 +62,7 @@ class CertificateRenewalTest {
     private void writeToBoth(LocalNodes nodes, int through) {
         for (int i = 0; i < 20; i++) {
             nodes.kv(through)
-                    .withDeadlineAfter(Duration.ofSeconds(20))
+                    .withDeadlineAfter(Patience.LIMIT)
                     .put(PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("k" + keys++))
                             .setOptions(WriteOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))

@@ -29,7 +29,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,8 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Several nodes over real sockets and disks, each with an event loop of its own. */
 class ClusterTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
-
     @TempDir
     Path folder;
 
@@ -52,8 +49,7 @@ class ClusterTest {
             // Nodes that begin empty answer no reads before they have compared themselves with each other.
             for (int reader = 1; reader <= 3; reader++) {
                 KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(reader);
-                await().atMost(SOON)
-                        .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                         .until(() -> kv.get(get("k")).getSiblingsCount() == 0);
             }
 
@@ -64,7 +60,6 @@ class ClusterTest {
             }
 
             await("everybody hears of everybody")
-                    .atMost(SOON)
                     .until(() -> member(nodes, 1, "n3").hasHeartbeatAge()
                             && member(nodes, 3, "n1").hasHeartbeatAge());
             assertThat(member(nodes, 1, "n3").getVerdict()).isEqualTo(MemberVerdict.MEMBER_VERDICT_ALIVE);
@@ -72,13 +67,12 @@ class ClusterTest {
 
             // A node that has not completed its exchange with n3 yet could not answer a read without it.
             await("nobody is recovering")
-                    .atMost(SOON)
                     .until(() -> recovering(nodes, 1) + recovering(nodes, 2) + recovering(nodes, 3) == 0);
             nodes.stop(3);
             assertThat(member(nodes, 1, "n3").getVerdict()).isEqualTo(MemberVerdict.MEMBER_VERDICT_SHUTDOWN);
 
             // The orderly stop closes the stream, so the others know it before the next request.
-            await().atMost(SOON).until(() -> reachable(nodes, 1) == 2 && reachable(nodes, 2) == 2);
+            await().until(() -> reachable(nodes, 1) == 2 && reachable(nodes, 2) == 2);
             PutResponse without = nodes.kv(2)
                     .put(put("k", "v2").toBuilder()
                             .setContext(nodes.kv(1).get(get("k")).getContext())
@@ -95,7 +89,6 @@ class ClusterTest {
                     .build();
             assertThat(value(nodes.kv(3).get(all))).isEqualTo("v2");
             await("read repair reaches the node that was away")
-                    .atMost(SOON)
                     .until(() -> inspect(nodes, 1, "k").getReplicasList().stream()
                             .noneMatch(InspectKeyResponse.Replica::getBehind));
             assertThat(nodes.fatal).isEmpty();
@@ -112,7 +105,6 @@ class ClusterTest {
                 nodes.startNode(3);
             }
             await("the others know the third start")
-                    .atMost(SOON)
                     .until(() -> member(nodes, 1, "n3").getStartNo() == 3
                             && member(nodes, 2, "n3").getStartNo() == 3);
             nodes.stop(3);
@@ -120,7 +112,6 @@ class ClusterTest {
             nodes.startNode(3);
 
             await("the fourth, and not the second again")
-                    .atMost(SOON)
                     .until(() -> member(nodes, 1, "n3").getStartNo() == 4
                             && member(nodes, 1, "n3").getVerdict() == MemberVerdict.MEMBER_VERDICT_ALIVE);
             assertThat(Files.readString(identity)).contains("startNo 0000000004\n");
@@ -136,7 +127,7 @@ class ClusterTest {
             awaitReachable(nodes, 1, 3);
             nodes.stop(2);
             nodes.stop(3);
-            await().atMost(SOON).until(() -> reachable(nodes, 1) == 1);
+            await().until(() -> reachable(nodes, 1) == 1);
 
             StatusRuntimeException refused = catchThrowableOfType(
                     StatusRuntimeException.class, () -> nodes.kv(1).put(put("k", "v")));
@@ -164,8 +155,7 @@ class ClusterTest {
             for (int node = 1; node <= 4; node++) {
                 awaitReachable(nodes, node, 4);
             }
-            await().atMost(SOON)
-                    .until(() -> IntStream.rangeClosed(1, 4).allMatch(node -> recovering(nodes, node) == 0));
+            await().until(() -> IntStream.rangeClosed(1, 4).allMatch(node -> recovering(nodes, node) == 0));
             KvServiceGrpc.KvServiceBlockingStub through = nodes.kv(4);
             int elsewhere = 0;
             for (int i = 0; i < 50; i++) {
@@ -194,15 +184,14 @@ class ClusterTest {
             String otherSeed = "ffffffffffffffffffffffffffffffff";
             nodes.startWith(2, nodes.yaml(2, "6c3f8a52-0000-4000-8000-00000000c0de", otherSeed));
 
-            await().atMost(SOON)
-                    .until(() -> member(nodes, 1, "n2").getUnreachableBecause().contains("CLUSTER_MISMATCH"));
+            await().until(() -> member(nodes, 1, "n2").getUnreachableBecause().contains("CLUSTER_MISMATCH"));
             assertThat(member(nodes, 1, "n2").getUnreachableBecause()).contains("hashSeed");
             assertThat(member(nodes, 2, "n1").getReachable()).isFalse();
         }
     }
 
     private static void awaitReachable(LocalNodes nodes, int node, int members) {
-        await("n" + node + " reaches all " + members).atMost(SOON).until(() -> reachable(nodes, node) == members);
+        await("n" + node + " reaches all " + members).until(() -> reachable(nodes, node) == members);
     }
 
     private static long reachable(LocalNodes nodes, int node) {

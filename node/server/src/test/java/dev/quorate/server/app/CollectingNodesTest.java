@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real sockets, logs and LMDB, with collection in seconds. */
 class CollectingNodesTest {
     private static final int KEYS = 50;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final LifecycleConfig QUICK = new LifecycleConfig(
             Duration.ZERO,
             Duration.ofHours(1),
@@ -67,10 +66,7 @@ class CollectingNodesTest {
         for (int key = 0; key < KEYS; key++) {
             PutRequest put =
                     PutRequest.newBuilder().setKey(key(key)).setOptions(ALL).build();
-            await().atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
-                    .ignoreExceptions()
-                    .until(() -> nodes.kv(1).put(put) != null);
+            await().ignoreExceptions().until(() -> nodes.kv(1).put(put) != null);
         }
         Path data = folder.resolve("n3/data");
         Path copy = folder.resolve("copy");
@@ -81,12 +77,10 @@ class CollectingNodesTest {
             nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(key)).build());
         }
 
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance()) != null);
-        await().atMost(PATIENCE)
-                .until(() -> metric(1, "tombstones_collected_total") >= KEYS
-                        && metric(2, "tombstones_collected_total") >= KEYS);
+        await().until(() ->
+                metric(1, "tombstones_collected_total") >= KEYS && metric(2, "tombstones_collected_total") >= KEYS);
 
         nodes.stop(3);
         Files.move(data, folder.resolve("current"));
@@ -99,8 +93,7 @@ class CollectingNodesTest {
         nodes.startNode(3);
         GetRequest.Builder get = GetRequest.newBuilder().setKey(key(0));
         get.getOptionsBuilder().setR(3);
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .untilAsserted(() -> assertThat(nodes.kv(3).get(get.build()).getSiblingsList())
                         .isEmpty());
     }
@@ -118,29 +111,27 @@ class CollectingNodesTest {
             put.getOptionsBuilder().getExpireAfterBuilder().setSeconds(1);
             nodes.kv(1).put(put.build());
         }
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(compact().getWaitingList())
-                        .singleElement()
-                        .satisfies(waiting -> {
-                            assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
-                            assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
-                            assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
-                        }));
+        await().untilAsserted(() -> assertThat(compact().getWaitingList())
+                .singleElement()
+                .satisfies(waiting -> {
+                    assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
+                    assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
+                    assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
+                }));
         File runs = folder.resolve("n1/data/lmdb/runs").toFile();
         assertThat(runs).isNotEmptyDirectory();
 
         cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
-        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_collected_total") >= KEYS);
+        await().until(() -> metric(1, "tombstones_collected_total") >= KEYS);
         assertThat(compact().getWaitingList()).isEmpty();
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(runs).isEmptyDirectory());
+        await().untilAsserted(() -> assertThat(runs).isEmptyDirectory());
     }
 
     private CompactNodeResponse compact() {
         NodeServiceGrpc.NodeServiceBlockingStub node = NodeServiceGrpc.newBlockingStub(nodes.admin(1));
         CompactNodeResponse begun = node.compactNode(CompactNodeRequest.getDefaultInstance());
-        await().atMost(PATIENCE)
-                .until(() -> !node.getNodeStatus(GetNodeStatusRequest.getDefaultInstance())
-                        .hasCompaction());
+        await().until(() ->
+                !node.getNodeStatus(GetNodeStatusRequest.getDefaultInstance()).hasCompaction());
         return begun;
     }
 
@@ -161,12 +152,12 @@ class CollectingNodesTest {
                 cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion();
         nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(0)).build());
 
-        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_waiting_seconds") >= 3);
+        await().until(() -> metric(1, "tombstones_waiting_seconds") >= 3);
         assertThat(cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion())
                 .isEqualTo(paused);
 
         cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
-        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_collected_total") == 1);
+        await().until(() -> metric(1, "tombstones_collected_total") == 1);
     }
 
     private ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {

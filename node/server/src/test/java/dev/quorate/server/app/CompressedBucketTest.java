@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose bucket has a dictionary: clients notice nothing, the disk does. */
 class CompressedBucketTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final String TOKEN = "sixteen-or-more-characters";
     private static final String FIRST = Carts.cart(-1).repeat(3);
     private static final String SECOND = Carts.cart(-2).repeat(3);
@@ -99,8 +97,7 @@ class CompressedBucketTest {
             GetRequest get =
                     GetRequest.newBuilder().setBucket("carts").setKey(key()).build();
             for (int node : List.of(1, 2)) {
-                await().atMost(SOON)
-                        .ignoreExceptions()
+                await().ignoreExceptions()
                         .untilAsserted(
                                 () -> assertThat(texts(nodes.kv(node).get(get).getSiblingsList()))
                                         .containsExactly(value));
@@ -183,7 +180,6 @@ class CompressedBucketTest {
     /** Nodes that begin answer no reads before they have compared themselves with each other. */
     private static void awaitValues(LocalNodes nodes, int node, String... values) {
         await("values from n" + node)
-                .atMost(SOON)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .untilAsserted(() -> assertThat(texts(nodes.kv(node)
                                 .get(GetRequest.newBuilder().setKey(key()).build())

@@ -32,6 +32,7 @@ import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.SalvageFile;
 import dev.quorate.server.zstd.Carts;
+import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -65,7 +66,6 @@ import org.awaitility.core.ConditionFactory;
 
 /** A cluster whose last node gets its files damaged, with an operator who does what its messages say, and a model of what clients have written. */
 final class DamagedDirectory implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int KEYS = 60;
     private static final int LARGE_KEYS = 4;
     private static final int READS_AT_ONCE = 32;
@@ -134,10 +134,7 @@ final class DamagedDirectory implements AutoCloseable {
     }
 
     private static ConditionFactory soon() {
-        return await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(20))
-                .atMost(PATIENCE);
+        return await().pollInSameThread().pollInterval(Duration.ofMillis(20));
     }
 
     private void start(int number) throws Exception {
@@ -174,7 +171,7 @@ final class DamagedDirectory implements AutoCloseable {
                 channel.shutdownNow();
             }
         });
-        return waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return waiting.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Writes, damages the node while it is down, brings it back, and checks every key. */
@@ -425,7 +422,7 @@ final class DamagedDirectory implements AutoCloseable {
         values.computeIfAbsent(key, first -> new TreeSet<>()).add(value);
     }
 
-    /** A node that hangs, or keeps failing without advice, fails this after {@link #PATIENCE}. */
+    /** A node that hangs, or keeps failing without advice, fails this after {@link Patience#LIMIT}. */
     private void checkKeys() {
         soon().untilAsserted(() -> {
             // The first read is answered by this node alone, if it answers at all. The second needs its answer.
@@ -459,7 +456,7 @@ final class DamagedDirectory implements AutoCloseable {
 
     private Future<GetResponse> get(String key, int r) {
         return KvServiceGrpc.newFutureStub(clients)
-                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .withDeadlineAfter(Patience.LIMIT)
                 .get(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .setOptions(ReadOptions.newBuilder().setR(r))
@@ -488,7 +485,7 @@ final class DamagedDirectory implements AutoCloseable {
     }
 
     private KvServiceGrpc.KvServiceBlockingStub kv() {
-        return KvServiceGrpc.newBlockingStub(clients).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return KvServiceGrpc.newBlockingStub(clients).withDeadlineAfter(Patience.LIMIT);
     }
 
     private GetNodeStatusResponse status() {

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -63,10 +62,7 @@ class DamagedOrderTest {
     }
 
     private static ConditionFactory soon() {
-        return await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(60))
-                .ignoreException(StatusRuntimeException.class);
+        return await().pollInSameThread().ignoreException(StatusRuntimeException.class);
     }
 
     private static void createBucket(ManagedChannel admin) {

@@ -31,6 +31,7 @@ import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.config.Address;
+import dev.quorate.testing.Patience;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -41,7 +42,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes join and leave a cluster of real nodes. */
 class ElasticTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String TOKEN = "a-token-of-this-test";
     private static final int KEYS = 200;
 
@@ -111,7 +110,6 @@ class ElasticTest {
                         .setPlanId(plan.getPlanId())
                         .build());
         await("all has moved")
-                .atMost(SOON)
                 .until(() -> cluster(nodes, number).getMoves() == 0
                         && cluster(nodes, number).getMembersList().stream()
                                 .noneMatch(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_DRAINING));
@@ -126,7 +124,7 @@ class ElasticTest {
             assertThat(joined.node()).hasToString("n4");
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("n4/data/joined"))))
                     .isEqualTo("rw-------");
-            await().atMost(SOON).until(() -> member(nodes, 1, "n4").getReachable() && reachesTheFounders(nodes, 4));
+            await().until(() -> member(nodes, 1, "n4").getReachable() && reachesTheFounders(nodes, 4));
             assertThat(member(nodes, 1, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_JOINING);
             assertThat(member(nodes, 1, "n4").getSlots()).isZero();
             assertThat(topologyEpoch(nodes, 1)).isGreaterThan(before);
@@ -140,7 +138,7 @@ class ElasticTest {
             assertThat(plan.getFlowsList()).allMatch(flow -> flow.getTo().equals("n4"));
 
             commitAndAwait(nodes, 2);
-            await().atMost(SOON).until(() -> topologyEpoch(nodes, 4) >= topologyEpoch(nodes, 2));
+            await().until(() -> topologyEpoch(nodes, 4) >= topologyEpoch(nodes, 2));
             assertThat(member(nodes, 4, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_NORMAL);
             assertThat(member(nodes, 4, "n4").getSlots()).isEqualTo(48);
             assertAllThere(nodes, 4);
@@ -149,7 +147,7 @@ class ElasticTest {
             nodes.stop(4);
             assertThat(nodes.startJoining(4, "another-token-than-theirs").node())
                     .hasToString("n4");
-            await().atMost(SOON).until(() -> reachesTheFounders(nodes, 4));
+            await().until(() -> reachesTheFounders(nodes, 4));
             assertAllThere(nodes, 4);
 
             admin(nodes, 1)
@@ -159,7 +157,6 @@ class ElasticTest {
             assertThat(member(nodes, 1, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_LEFT);
             assertAllThere(nodes, 1);
             await("n4 sends its clients away")
-                    .atMost(SOON)
                     .until(() -> code(() -> nodes.kv(4)
                                     .get(GetRequest.newBuilder().setKey(key(1)).build()))
                             == Status.Code.UNAVAILABLE);
@@ -169,7 +166,6 @@ class ElasticTest {
                     nodes.node(4).adminAddress())) {
                 for (String service : List.of("", KvServiceGrpc.SERVICE_NAME, ReplicaServiceGrpc.SERVICE_NAME)) {
                     await("'" + service + "' at " + port + " is not served by a node that has left")
-                            .atMost(SOON)
                             .until(() -> HealthGrpc.newBlockingStub(nodes.channel(port))
                                             .check(HealthCheckRequest.newBuilder()
                                                     .setService(service)
@@ -227,17 +223,19 @@ class ElasticTest {
                             .getPlanId())
                     .isEmpty();
             LinkedBlockingQueue<PipelineResponse> heard = pipeline(nodes, 2);
-            assertThat(heard.poll(20, TimeUnit.SECONDS).getGreeting().getEpoch())
+            assertThat(heard.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                            .getGreeting()
+                            .getEpoch())
                     .isEqualTo(1);
             StagedChange.Builder twice = StagedChange.newBuilder()
                     .setNode("n2")
                     .setWeight(StagedChange.Weight.newBuilder().setWeight(2));
             assertThat(admin(nodes, 1).stageChange(stage(twice)).getStagedList())
                     .hasSize(1);
-            assertThat(heard.poll(20, TimeUnit.SECONDS).getEpoch())
+            assertThat(heard.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS).getEpoch())
                     .as("a client that asks for nothing")
                     .isEqualTo(2);
-            await("gossiped").atMost(SOON).until(() -> member(nodes, 3, "n2").hasStaged());
+            await("gossiped").until(() -> member(nodes, 3, "n2").hasStaged());
             String planId =
                     admin(nodes, 3).getPlan(GetPlanRequest.getDefaultInstance()).getPlanId();
             admin(nodes, 3)

@@ -22,7 +22,7 @@ import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
-import java.time.Duration;
+import dev.quorate.testing.Patience;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** What an operator sees of busy and large groups. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupMonitoringTest extends SingleNodeFixture {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int BUCKET_ID = 9;
     private static final int IN_FLIGHT = 50;
     private static final KeyHasher HASHER =
@@ -45,17 +44,17 @@ class GroupMonitoringTest extends SingleNodeFixture {
     @BeforeAll
     void createBucket() {
         ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
-                .withDeadlineAfter(PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         Bucket.Builder chats =
                 Bucket.newBuilder().setName("chats").setId(BUCKET_ID).setSeparator(utf8("/"));
         BucketServiceGrpc.newBlockingStub(nodes.admin(1))
-                .withDeadlineAfter(PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .createBucket(CreateBucketRequest.newBuilder().setBucket(chats).build());
     }
 
     private KvServiceGrpc.KvServiceBlockingStub patient() {
-        return kv.withDeadlineAfter(PATIENCE);
+        return kv.withDeadlineAfter(Patience.LIMIT);
     }
 
     private GetHotKeysResponse hot() {
@@ -134,7 +133,7 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
         assertThat(hot().getLargeGroups(0).getPrefix()).isEqualTo(utf8(neighbours.get(1)));
         assertThat(hot().getLargeGroups(0).getRecords()).isBetween(1100L, 1300L);
-        await().atMost(PATIENCE).until(() -> nodes.metric(1, "quorate_largest_leaf_records") == 1703);
+        await().until(() -> nodes.metric(1, "quorate_largest_leaf_records") == 1703);
     }
 
     @Test
@@ -151,12 +150,11 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
         assertThat(warnings())
                 .anyMatch(warning -> warning.matches("A partition key has over a million .*: kvctl key hot"));
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
-                                .getLoad(GetLoadRequest.getDefaultInstance())
-                                .getProblemsList())
-                        .anyMatch(problem -> problem.getText().startsWith("A partition key")
-                                && problem.getNext().equals("kvctl key hot")));
+        await().untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
+                        .getLoad(GetLoadRequest.getDefaultInstance())
+                        .getProblemsList())
+                .anyMatch(problem -> problem.getText().startsWith("A partition key")
+                        && problem.getNext().equals("kvctl key hot")));
     }
 
     @Test
@@ -168,12 +166,11 @@ class GroupMonitoringTest extends SingleNodeFixture {
                 .withCore(core ->
                         core.shard().replica().node().metrics().gauge("order_leaves_unlisted", "Leaves", () -> 1));
 
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
-                                .getLoad(GetLoadRequest.getDefaultInstance())
-                                .getProblemsList())
-                        .anyMatch(problem -> problem.getText().contains("answers no queries")
-                                && problem.getNext().equals("kvctl cluster status")));
+        await().untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
+                        .getLoad(GetLoadRequest.getDefaultInstance())
+                        .getProblemsList())
+                .anyMatch(problem -> problem.getText().contains("answers no queries")
+                        && problem.getNext().equals("kvctl cluster status")));
         assertThat(warnings())
                 .anyMatch(
                         warning -> warning.matches(".*answers no queries.* left to repair: 1\\. .*start the nodes.*"));

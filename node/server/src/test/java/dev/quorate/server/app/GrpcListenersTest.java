@@ -22,6 +22,7 @@ import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.server.system.SystemClock;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -80,7 +81,7 @@ class GrpcListenersTest {
                         (port, listener) -> listener.intercept(TestCalls.asAdmin()))
                 .clients(List.of(new Taking()), NO_SHORTCUT);
         channel = newChannel();
-        return KvServiceGrpc.newFutureStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+        return KvServiceGrpc.newFutureStub(channel).withDeadlineAfter(Patience.LIMIT);
     }
 
     private ManagedChannel newChannel() {
@@ -170,7 +171,7 @@ class GrpcListenersTest {
                     new Metadata());
             call.sendMessage(file);
         }
-        Status refused = ended.poll(20, TimeUnit.SECONDS);
+        Status refused = ended.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(refused).isNotNull();
         assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(metrics.value("admission_bytes")).isLessThan(2 << 20);
@@ -181,7 +182,7 @@ class GrpcListenersTest {
     void aConnectionHoldsAtMostOneUnreadMebibyte(@TempDir Path folder) throws Exception {
         clientOf(folder, new Capacity(1000, 16 << 20, metrics), "");
         try (Socket client = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
-            client.setSoTimeout(30_000);
+            client.setSoTimeout((int) Patience.LIMIT.toMillis());
             client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             client.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
             DataInputStream settings = new DataInputStream(client.getInputStream());
@@ -233,14 +234,14 @@ class GrpcListenersTest {
                 Socket second = connect();
                 Socket third = connect()) {
             connected.complete(null);
-            assertThat(accepted.get(30, TimeUnit.SECONDS))
+            assertThat(accepted.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(List.of(first, second, third).size());
         }
     }
 
     private Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort());
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout((int) Patience.LIMIT.toMillis());
         return socket;
     }
 
@@ -287,7 +288,7 @@ class GrpcListenersTest {
         server = new GrpcListeners(settings(folder, ""), TestContext.of(loop, metrics), (port, open) -> {})
                 .peers(8 << 20, List.of());
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
-            silent.setSoTimeout(30_000);
+            silent.setSoTimeout((int) Patience.LIMIT.toMillis());
             silent.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             // Settings without any, and the consent to those of the server.
             silent.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 4, 1, 0, 0, 0, 0});

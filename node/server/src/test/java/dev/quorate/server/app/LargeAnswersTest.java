@@ -13,6 +13,7 @@ import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -22,7 +23,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -68,14 +68,14 @@ class LargeAnswersTest {
             for (int i = 0; i < IN_FLIGHT; i++) {
                 for (int node = 1; node <= 3; node++) {
                     KvServiceGrpc.newStub(nodes.kv(node).getChannel())
-                            .withDeadlineAfter(60, TimeUnit.SECONDS)
+                            .withDeadlineAfter(Patience.LIMIT)
                             .get(get("large"), new Counting());
                 }
             }
             KvServiceGrpc.KvServiceBlockingStub other =
                     KvServiceGrpc.newBlockingStub(nodes.channel(nodes.node(1).clientAddress()));
             do {
-                assertThat(other.withDeadlineAfter(30, TimeUnit.SECONDS)
+                assertThat(other.withDeadlineAfter(Patience.LIMIT)
                                 .get(get("small"))
                                 .getSiblingsCount())
                         .isEqualTo(1);
@@ -110,7 +110,7 @@ class LargeAnswersTest {
                 for (int i = 0; i <= 16; i++) {
                     untaken.add(inspect(narrow, ended));
                 }
-                Status refused = ended.poll(20, TimeUnit.SECONDS);
+                Status refused = ended.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
                 assertThat(refused).isNotNull();
                 assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
                 assertThat(refused.getDescription()).contains("already inspects 16 keys");
@@ -174,9 +174,7 @@ class LargeAnswersTest {
                 .setContext(context)
                 .build();
         // Where the disk is slow, the log asks for patience now and then.
-        return await().pollDelay(Duration.ZERO)
-                .atMost(Duration.ofMinutes(1))
-                .ignoreException(StatusRuntimeException.class)
+        return await().ignoreException(StatusRuntimeException.class)
                 .until(() -> kv.put(put).getContext(), written -> true);
     }
 }

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitoringTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
     private static final String SECRET = "<script>\"secret\"\n\u001b[2J";
 
@@ -47,9 +46,8 @@ class MonitoringTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         nodes = LocalNodes.start(folder, 3, "metrics: {listen: '127.0.0.1:0'}\nlogging: {slow: 0s}\n");
-        await().atMost(PATIENCE)
-                .until(() -> load().getNodesList().stream()
-                        .allMatch(node -> node.getState().equals("NORMAL")));
+        await().until(() ->
+                load().getNodesList().stream().allMatch(node -> node.getState().equals("NORMAL")));
     }
 
     @AfterAll
@@ -73,7 +71,7 @@ class MonitoringTest {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), traceparent);
         try (CapturedLog log = new CapturedLog(SlowRequests.class)) {
-            await().atMost(PATIENCE).until(() -> {
+            await().until(() -> {
                 call.accept(nodes.kv(1).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
                 return !log.lines().isEmpty();
             });
@@ -84,7 +82,7 @@ class MonitoringTest {
     @Test
     @Order(1)
     void oneNodeShowsTheLoadOfAnother() {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             nodes.kv(2).put(put("a", "1").build());
             GetLoadResponse load = load();
             assertThat(load.getNodes(1).getLoad().getWritesPerSecond()).isPositive();
@@ -169,7 +167,7 @@ class MonitoringTest {
     void aStoppedNodeIsShownWithItsHints() throws Exception {
         nodes.stop(3);
         nodes.kv(2).put(put("missed", "1").build());
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             GetLoadResponse.Node third = load().getNodes(2);
             assertThat(third.getState()).isIn("SHUTDOWN", "DOWN");
             assertThat(third.getNote()).matches(".*Other nodes hold [0-9]+ hints? for it\\.");

@@ -19,7 +19,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +46,7 @@ class MultiCallsTest {
                 PutRequest put =
                         PutRequest.newBuilder().setKey(key(i)).setValue(value).build();
                 // Where the disk is slow, the log asks for patience now and then.
-                await().pollDelay(Duration.ZERO)
-                        .ignoreException(StatusRuntimeException.class)
+                await().ignoreException(StatusRuntimeException.class)
                         .until(() -> kv.put(put).hasReport());
             }
 

@@ -12,6 +12,7 @@ import com.google.rpc.RetryInfo;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc.KvServiceFutureStub;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,7 +69,7 @@ class OverloadTest {
             throws InterruptedException {
         Map<String, ListenableFuture<PutResponse>> calls = new LinkedHashMap<>();
         for (int number = 0; number < count; number++) {
-            KvServiceFutureStub client = clients.get(number % clients.size()).withDeadlineAfter(30, TimeUnit.SECONDS);
+            KvServiceFutureStub client = clients.get(number % clients.size()).withDeadlineAfter(Patience.LIMIT);
             calls.put(prefix + number, client.put(put(prefix + number, VALUE).build()));
         }
         Set<String> stored = new HashSet<>();

@@ -19,6 +19,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.testing.Patience;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The call Query of a node, with a plain stub. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueryCallTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SERVED = "quorate_client_shortcut_calls_total";
     private static final String PASSED_ON = "quorate_client_shortcut_misses_total";
 
@@ -45,19 +45,16 @@ class QueryCallTest {
         nodes = LocalNodes.start(folder, 1, "");
         belowItsLevel = refusal(() -> kv().query(query("chat7/").build()));
         ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
-                .withDeadlineAfter(PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         BucketServiceGrpc.newBlockingStub(nodes.admin(1))
-                .withDeadlineAfter(PATIENCE)
+                .withDeadlineAfter(Patience.LIMIT)
                 .createBucket(CreateBucketRequest.newBuilder()
                         .setBucket(Bucket.newBuilder().setName("messages").setSeparator(utf8("/")))
                         .build());
         for (String key : List.of("chat7/1", "chat7/2", "chat7/3", "chat7/4", "chat8/1")) {
             // Another event loop may learn of the bucket a moment later.
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .pollDelay(Duration.ZERO)
-                    .untilAsserted(() -> put(key, "text of " + key));
+            await().ignoreExceptions().untilAsserted(() -> put(key, "text of " + key));
         }
     }
 
@@ -68,7 +65,7 @@ class QueryCallTest {
     }
 
     private KvServiceGrpc.KvServiceBlockingStub kv() {
-        return nodes.kv(1).withDeadlineAfter(PATIENCE);
+        return nodes.kv(1).withDeadlineAfter(Patience.LIMIT);
     }
 
     private void put(String key, String value) {
@@ -117,7 +114,6 @@ class QueryCallTest {
 
         // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
         QueryResponse page = await().pollInterval(Duration.ofMillis(1))
-                .atMost(PATIENCE)
                 .until(() -> kv().query(request), any -> nodes.metric(1, SERVED) > served);
         double passedOn = nodes.metric(1, PASSED_ON);
 

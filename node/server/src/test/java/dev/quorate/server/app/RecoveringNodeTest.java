@@ -15,6 +15,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.testing.Patience;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -23,11 +24,9 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node that is back with an empty disk serves clients, and says that it is not ready yet. */
 class RecoveringNodeTest {
     private static final int KEYS = 200;
-    private static final Duration SOON = Duration.ofSeconds(25);
 
     @Test
     void anEmptyNodeServesAndIsReadyOnceItAnswersReads(@TempDir Path folder) throws Exception {
@@ -50,7 +48,6 @@ class RecoveringNodeTest {
 
             nodes.startNode(3);
             await("n3 knows whom it waits for")
-                    .atMost(SOON)
                     .until(() ->
                             status(nodes, 3).getRecovery().getWaitsForList().equals(List.of("n2")));
             GetNodeStatusResponse status = status(nodes, 3);
@@ -72,7 +69,6 @@ class RecoveringNodeTest {
             nodes.stop(2);
             GetRequest get = GetRequest.newBuilder().setKey(key("k" + KEYS / 2)).build();
             await("the next node may fail: n1 and n3 answer strict reads")
-                    .atMost(SOON)
                     .ignoreExceptions()
                     .until(() -> nodes.kv(1).get(get).getSiblingsCount() == 1);
             assertThat(nodes.fatal).isEmpty();
@@ -101,15 +97,12 @@ class RecoveringNodeTest {
             second.recoverCluster(recover.build());
 
             await("n1 has no problem")
-                    .atMost(SOON)
                     .until(() -> status(nodes, 1).getVotingProblem().isEmpty());
         }
     }
 
     private static void awaitReady(LocalNodes nodes, int node) {
-        await("n" + node + " is ready")
-                .atMost(SOON)
-                .until(() -> health(nodes, node, NodeHealth.READY) == ServingStatus.SERVING);
+        await("n" + node + " is ready").until(() -> health(nodes, node, NodeHealth.READY) == ServingStatus.SERVING);
         assertThat(status(nodes, node).getState()).isEqualTo("READY");
     }
 
@@ -119,10 +112,7 @@ class RecoveringNodeTest {
             writes.addWrites(MultiWriteRequest.Write.newBuilder().setPut(put("k" + i)));
         }
         List<MultiWriteResponse> outcomes = new ArrayList<>();
-        nodes.kv(1)
-                .withDeadlineAfter(SOON.toSeconds(), TimeUnit.SECONDS)
-                .multiWrite(writes.build())
-                .forEachRemaining(outcomes::add);
+        nodes.kv(1).withDeadlineAfter(Patience.LIMIT).multiWrite(writes.build()).forEachRemaining(outcomes::add);
         assertThat(outcomes).hasSize(KEYS).allMatch(MultiWriteResponse::hasPut);
     }
 

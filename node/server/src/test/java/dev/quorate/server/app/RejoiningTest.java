@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Node n2 was taken out of the ring while it was down, and starts again with its old volume. */
 class RejoiningTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String TOKEN = "a-token-of-this-test";
 
     @TempDir
@@ -36,8 +35,7 @@ class RejoiningTest {
     void admitAndDrop() throws Exception {
         nodes = LocalNodes.start(folder, 1, "joinToken: " + TOKEN + "\n");
         var cluster = ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
-        await().atMost(SOON)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> cluster.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()) != null);
         founderYaml = nodes.yaml(1);
         yaml = nodes.joiningYaml(2, TOKEN);
@@ -49,11 +47,10 @@ class RejoiningTest {
                 .build());
         String plan = cluster.getPlan(GetPlanRequest.getDefaultInstance()).getPlanId();
         cluster.commitPlan(CommitPlanRequest.newBuilder().setPlanId(plan).build());
-        await().atMost(SOON)
-                .until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
-                                .getMembers(1)
-                                .getStatus()
-                        == MemberStatus.MEMBER_STATUS_LEFT);
+        await().until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
+                        .getMembers(1)
+                        .getStatus()
+                == MemberStatus.MEMBER_STATUS_LEFT);
     }
 
     @AfterEach
@@ -75,10 +72,8 @@ class RejoiningTest {
     void aNodeThatTheRingHasForgottenJoinsAsANewOne() throws Exception {
         nodes.node(1).withCore(core -> core.whole().topology().forgetLeftNodesAfter(Duration.ofMillis(240)));
         var cluster = ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
-        await().atMost(SOON)
-                .until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
-                                .getMembersCount()
-                        == 1);
+        await().until(() ->
+                cluster.getCluster(GetClusterRequest.getDefaultInstance()).getMembersCount() == 1);
 
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n3");
         assertThat(folder.resolve("n2/data/left-n2")).isDirectory();
@@ -91,7 +86,7 @@ class RejoiningTest {
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n2");
         nodes.startWith(1, founderYaml);
 
-        await().atMost(SOON).until(() -> !nodes.fatal.isEmpty());
+        await().until(() -> !nodes.fatal.isEmpty());
         assertThat(nodes.fatal.peek()).contains("n2 is no longer a member", "joins as a new one");
         nodes.stop(2);
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n3");

@@ -17,6 +17,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.server.storage.DirectoryInUseException;
 import dev.quorate.server.system.IdentityException;
+import dev.quorate.testing.Patience;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -84,16 +85,16 @@ class RestartTest {
                         }
                     });
             requests.onNext(PipelineRequest.getDefaultInstance());
-            assertThat(((PipelineResponse) events.poll(20, TimeUnit.SECONDS))
+            assertThat(((PipelineResponse) events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                             .getGreeting()
                             .getPings())
                     .isTrue();
-            assertThat(((PipelineResponse) events.poll(20, TimeUnit.SECONDS)).getPong())
+            assertThat(((PipelineResponse) events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).getPong())
                     .isTrue();
 
             nodes.stop(1);
 
-            Object ending = events.poll(20, TimeUnit.SECONDS);
+            Object ending = events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(ending).isInstanceOf(StatusRuntimeException.class);
             assertThat(((StatusRuntimeException) ending).getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             assertThat(((StatusRuntimeException) ending).getStatus().getDescription())
@@ -136,7 +137,8 @@ class RestartTest {
                 }
             });
             writer.start();
-            assertThat(under.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(under.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
 
             nodes.stop(1);
             stop.set(true);
@@ -174,7 +176,8 @@ class RestartTest {
                     .pipeline(recorder);
             requests.onNext(batch.build());
             requests.onCompleted();
-            assertThat(recorder.awaitCompletion(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(recorder.awaitCompletion(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
 
             int served = 0;
             int refused = 0;

@@ -21,6 +21,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.SourcePorts;
+import dev.quorate.testing.Patience;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -46,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients and operators see of nodes with several event loops. */
 class SeveralLoopsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int KEYS = 200;
 
     @TempDir
@@ -134,7 +134,8 @@ class SeveralLoopsTest {
             ManagedChannel channel = toLoop(nodes.node(1), 1, 2);
             try {
                 var unused = KvServiceGrpc.newFutureStub(channel).get(get("k"));
-                assertThat(hangs.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(hangs.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
                 for (String path : List.of("/healthz", "/readyz", "/servingz", "/fitz")) {
                     assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(500)))
                             .isInstanceOf(HttpTimeoutException.class);
@@ -144,7 +145,7 @@ class SeveralLoopsTest {
                 goOn.complete(null);
                 channel.shutdownNow();
             }
-            assertThat(probe(nodes, "/healthz", SOON)).isEqualTo(200);
+            assertThat(probe(nodes, "/healthz", Patience.LIMIT)).isEqualTo(200);
         }
     }
 
@@ -156,7 +157,7 @@ class SeveralLoopsTest {
                         SourcePorts.leadingTo(1, 2, node.clientAddress().port())));
                 socket.connect(node.clientAddress().resolve());
                 if (opened == waiting) {
-                    socket.setSoTimeout((int) SOON.toMillis());
+                    socket.setSoTimeout((int) Patience.LIMIT.toMillis());
                     return socket.getInputStream().read() < 0;
                 }
                 // Leaves no port in TIME_WAIT.
@@ -173,8 +174,7 @@ class SeveralLoopsTest {
     }
 
     private static void awaitStreams(LocalNodes nodes, int ofFirst, int ofSecond) {
-        await().atMost(SOON)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> nodes.metric(1, "quorate_peer_links_established_total") >= ofFirst
                         && nodes.metric(2, "quorate_peer_links_established_total") >= ofSecond
                         && nodes.metric(1, "quorate_recovering_slots") + nodes.metric(2, "quorate_recovering_slots")

@@ -13,6 +13,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.testing.Patience;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -63,13 +64,13 @@ abstract class SingleNodeFixture {
         }
 
         PipelineResponse next() throws InterruptedException {
-            Object event = events.poll(20, TimeUnit.SECONDS);
+            Object event = events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(event).isInstanceOf(PipelineResponse.class);
             return (PipelineResponse) event;
         }
 
         boolean completed() throws InterruptedException {
-            return "completed".equals(events.poll(20, TimeUnit.SECONDS));
+            return "completed".equals(events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS));
         }
 
         @Override

@@ -20,6 +20,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.server.config.Address;
+import dev.quorate.testing.Patience;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -166,7 +167,8 @@ class SingleNodeStatusTest extends SingleNodeFixture {
         requests.onNext(request);
         requests.onCompleted();
         try {
-            assertThat(recorder.awaitCompletion(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(recorder.awaitCompletion((int) Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         } catch (Exception interrupted) {
             throw new AssertionError(interrupted);
         }

@@ -12,13 +12,13 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Calls of many operations: MultiGet, MultiWrite and Pipeline. */
@@ -171,7 +171,7 @@ class SingleNodeStreamsTest extends SingleNodeFixture {
             assertThat(stream.next().hasGreeting()).isTrue();
         }
         assertThat(KvServiceGrpc.newBlockingStub(first.channel)
-                        .withDeadlineAfter(20, TimeUnit.SECONDS)
+                        .withDeadlineAfter(Patience.LIMIT)
                         .get(get("k")))
                 .isNotNull();
         for (Pipeline stream : streams) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +31,7 @@ class StartLevelTest {
     }
 
     private static void awaitRuns(LocalNodes nodes, int number) {
-        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+        await().ignoreExceptions().untilAsserted(() -> {
             assertThat(nodes.metric(number, "quorate_ring_levels_behind")).isZero();
             assertThat(nodes.metric(number, "quorate_storage_only_runs")).isOne();
         });

@@ -21,7 +21,6 @@ import dev.quorate.server.config.Address;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,7 @@ final class TlsChannels implements AutoCloseable {
     }
 
     static void eventually(ThrowingRunnable holds) {
-        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(holds);
+        await().ignoreExceptions().untilAsserted(holds);
     }
 
     static void upgrade(Channel admin) {

@@ -15,6 +15,7 @@ import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc.KvServiceBlockingStub;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
@@ -77,7 +78,6 @@ class UnaryShortcutTest {
         // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
         double served = with.metric(1, SERVED);
         await().pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> with.kv(1).get(get("plain")).hasReport() && with.metric(1, SERVED) > served);
     }
 
@@ -87,9 +87,7 @@ class UnaryShortcutTest {
         double before = with.metric(1, PASSED_ON);
 
         with.kv(1).withCompression("gzip").put(put("compressed", "small").build());
-        with.kv(1)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
-                .put(put("large", large).build());
+        with.kv(1).withDeadlineAfter(Patience.LIMIT).put(put("large", large).build());
 
         assertThat(with.metric(1, PASSED_ON) - before).isEqualTo(2);
         assertThat(values(with.kv(1).get(get("compressed")))).containsExactly("small");
@@ -102,7 +100,6 @@ class UnaryShortcutTest {
 
         double served = with.metric(1, SERVED);
         StatusRuntimeException ours = await().pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> refusal(() -> with.kv(1).get(request)), any -> with.metric(1, SERVED) > served);
         StatusRuntimeException grpcs = refusal(() -> without.kv(1).get(request));
 
@@ -124,7 +121,7 @@ class UnaryShortcutTest {
         // A node of its own, since on a slow machine it goes on refusing calls for a moment.
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {
             KvServiceGrpc.KvServiceFutureStub kv =
-                    KvServiceGrpc.newFutureStub(nodes.kv(1).getChannel()).withDeadlineAfter(60, TimeUnit.SECONDS);
+                    KvServiceGrpc.newFutureStub(nodes.kv(1).getChannel()).withDeadlineAfter(Patience.LIMIT);
             String value = "v".repeat(9_000);
             for (int round = 0; round < 20; round++) {
                 List<ListenableFuture<PutResponse>> kept = new ArrayList<>();

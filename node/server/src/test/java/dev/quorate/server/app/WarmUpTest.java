@@ -72,7 +72,7 @@ class WarmUpTest {
     }
 
     private void assertNothingIsLeft() {
-        await().atMost(LONG).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(folder).isEmptyDirectory();
             assertThat(Thread.getAllStackTraces().keySet()).noneMatch(thread -> {
                 ThreadGroup group = thread.getThreadGroup();
@@ -109,7 +109,7 @@ class WarmUpTest {
                     .build();
 
             // On a slow machine, a late report or a low rate rightly prevents a warm-up.
-            await().atMost(LONG).pollInSameThread().until(() -> {
+            await().pollInSameThread().until(() -> {
                 nodes.stop(3);
                 for (int call = 0; call < 50; call++) {
                     nodes.kv(1).multiGet(reads).forEachRemaining(answer -> {});

@@ -11,6 +11,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.storage.TestLoop;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ class CommitLogTest {
         int groups = files.forces() - forcesBefore;
         assertThat(groups).isLessThan(20);
         assertThat(tasks.get()).as("and one that wakes the thread, if it slept").isBetween(groups, groups + 1);
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
     }
 
     @Test
@@ -71,7 +72,7 @@ class CommitLogTest {
         }
 
         assertThat(hadSpace).isCompletedWithValue(true);
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
     }
 
     @Test
@@ -84,7 +85,7 @@ class CommitLogTest {
             }
             return newest;
         });
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
         assertThat(loop.await(last).lsn()).isEqualTo(11);
         assertThat(ManualLog.open(files, LIMITS.segmentBytes(), 0, 2, (lsn, batch) -> {})
                         .recoveredLsn())
@@ -111,7 +112,7 @@ class CommitLogTest {
         assertThatThrownBy(() -> loop.await(loop.<CompletionStage<Durable>>call(appender::barrier)))
                 .isInstanceOf(StorageFailedException.class);
         assertThat(log.syncedLsn()).isEqualTo(1);
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
         assertThat(files.forces()).as("a failed sync is not tried again").isEqualTo(forces);
     }
 
@@ -132,7 +133,7 @@ class CommitLogTest {
         files.makeFull(false);
         log.prepareSegments();
         assertThat(loop.<Boolean>call(log::hasSpace)).isTrue();
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
         assertThat(fatal).isNotDone();
     }
 
@@ -151,7 +152,7 @@ class CommitLogTest {
         files.makeFull(false);
         log.prepareSegments();
         assertThat(files.names()).hasSameSizeAs(before);
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
     }
 
     @Test
@@ -161,7 +162,7 @@ class CommitLogTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("4608");
         log.checkSize(batch(4500));
-        assertThat(log.close(10_000)).isTrue();
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
     }
 
     private void appendOne(CommitLog log) throws IOException {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,7 +13,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MetricsListenerTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
-
     private final NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
     private MetricsListener listener;
 
@@ -70,7 +68,7 @@ class MetricsListenerTest {
                 stuck.add(send("GET /metrics HTTP/1.1\r\nHost: n1\r\nX-Ha"));
             }
             assertThat(get("/metrics").body()).isEqualTo("page");
-            stuck.get(0).setSoTimeout((int) SOON.toMillis());
+            stuck.get(0).setSoTimeout((int) Patience.LIMIT.toMillis());
             assertThat(stuck.get(0).getInputStream().read())
                     .as("the oldest is closed when there are too many")
                     .isEqualTo(-1);
@@ -91,13 +89,14 @@ class MetricsListenerTest {
         });
         for (int i = 0; i < MetricsListener.MOST_UNANSWERED; i++) {
             Socket scraper = send("GET /metrics HTTP/1.1\r\nHost: n1\r\n\r\n");
-            assertThat(asked.tryAcquire(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(asked.tryAcquire(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             scraper.close();
         }
 
         assertThat(get("/metrics").body()).contains("128 earlier requests have no answer yet");
         assertThat(get("/readyz").body()).as("another path").isEqualTo("not ready\n");
-        assertThat(loop.ask(SOON, () -> page.complete(HttpAnswer.metrics("page"))))
+        assertThat(loop.ask(Patience.LIMIT, () -> page.complete(HttpAnswer.metrics("page"))))
                 .isTrue();
         assertThat(get("/metrics").body()).isEqualTo("page");
     }
@@ -105,7 +104,7 @@ class MetricsListenerTest {
     private void serve(Supplier<CompletionStage<HttpAnswer>> page) throws Exception {
         listener.serve(
                 Map.of("/metrics", page, "/readyz", () -> CompletableFuture.completedFuture(HttpAnswer.probe(false))));
-        assertThat(loop.ask(SOON, () -> true)).isTrue();
+        assertThat(loop.ask(Patience.LIMIT, () -> true)).isTrue();
     }
 
     private Socket send(String request) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +96,8 @@ class PrometheusTextTest {
                             .mapToObj(scraper -> text.page().toCompletableFuture())
                             .toList());
             for (CompletableFuture<String> page : pages) {
-                assertThat(page.get(20, TimeUnit.SECONDS)).contains("jvm_memory");
+                assertThat(page.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                        .contains("jvm_memory");
             }
         } finally {
             loop.stop();
@@ -122,6 +124,6 @@ class PrometheusTextTest {
     }
 
     private static String page(PrometheusText text) throws Exception {
-        return text.page().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        return text.page().toCompletableFuture().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.server.storage;
 
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A real event loop of one thread, for tests that run the real storage. */
 public final class TestLoop implements EventLoop, AutoCloseable {
-    private static final long PATIENCE_SECONDS = 60;
 
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
         Thread thread = new Thread(task, "test-loop");
@@ -59,7 +59,7 @@ public final class TestLoop implements EventLoop, AutoCloseable {
     /** Throws what the stage failed with. */
     public <T extends @Nullable Object> T await(CompletionStage<T> stage) {
         try {
-            return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof RuntimeException cause) {
                 throw cause;
@@ -69,7 +69,7 @@ public final class TestLoop implements EventLoop, AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError(interrupted);
         } catch (TimeoutException late) {
-            throw new AssertionError("nothing happened for " + PATIENCE_SECONDS + " s", late);
+            throw new AssertionError("nothing happened for " + Patience.LIMIT, late);
         }
     }
 

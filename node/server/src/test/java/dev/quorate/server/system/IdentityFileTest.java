@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.testing.Patience;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -94,7 +95,7 @@ class IdentityFileTest {
         IdentityFile identity = IdentityFile.open(dir, CLUSTER, NODE, HERE);
         long before = identity.current();
 
-        long renewed = identity.renewAbove(0).toCompletableFuture().get(20, TimeUnit.SECONDS);
+        long renewed = identity.renewAbove(0).toCompletableFuture().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(renewed).isNotEqualTo(before).isEqualTo(identity.current());
         assertThat(Files.readString(dir.resolve(IdentityFile.NAME))).contains("boot %016x\n".formatted(renewed));
@@ -104,7 +105,7 @@ class IdentityFileTest {
     void aRenewalGoesBeyondWhatOthersKnow() throws Exception {
         IdentityFile identity = IdentityFile.open(dir, CLUSTER, NODE, HERE);
 
-        long renewed = identity.renewAbove(41).toCompletableFuture().get(20, TimeUnit.SECONDS);
+        long renewed = identity.renewAbove(41).toCompletableFuture().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(renewed >>> 32).isEqualTo(42).isEqualTo(identity.startNo());
         assertThat(IdentityFile.open(dir, CLUSTER, NODE, HERE).startNo()).isEqualTo(43);
@@ -117,7 +118,8 @@ class IdentityFileTest {
         Files.delete(dir.resolve(IdentityFile.NAME));
         Files.delete(dir);
 
-        assertThatThrownBy(() -> identity.renewAbove(0).toCompletableFuture().get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() ->
+                        identity.renewAbove(0).toCompletableFuture().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(IdentityException.class);
         assertThat(identity.current()).isEqualTo(before);

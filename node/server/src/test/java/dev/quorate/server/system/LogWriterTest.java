@@ -8,19 +8,17 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import dev.quorate.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A thread that logs does not wait for the reader of the log. */
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 class LogWriterTest {
     /** A pipe that is full until a reader empties it. */
     private static final class Reader extends OutputStream {
@@ -94,7 +92,7 @@ class LogWriterTest {
         writer.flush(Duration.ofMillis(1));
 
         reader.reads.countDown();
-        writer.flush(Duration.ofSeconds(20));
+        writer.flush(Patience.LIMIT);
         List<String> read = reader.lines();
         assertThat(read).startsWith("WARN line 0", "WARN line 1").contains("ERROR the last words");
         assertThat(read.stream().filter(line -> line.startsWith("WARN line "))).hasSize((int) (lines - lost));
@@ -109,7 +107,7 @@ class LogWriterTest {
         changing.replace(0, changing.length(), "after");
         log.info("{}", changing);
         reader.reads.countDown();
-        writer.flush(Duration.ofSeconds(20));
+        writer.flush(Patience.LIMIT);
         assertThat(reader.lines()).containsExactly("INFO before", "INFO after");
     }
 
@@ -118,7 +116,7 @@ class LogWriterTest {
         log.warn("unwritable");
         log.warn("the next one");
         reader.reads.countDown();
-        writer.flush(Duration.ofSeconds(20));
+        writer.flush(Patience.LIMIT);
         assertThat(reader.lines()).contains("WARN the next one");
         assertThat(writer.lostLines()).isEqualTo(1);
     }

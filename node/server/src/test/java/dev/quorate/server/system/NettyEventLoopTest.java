@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class NettyEventLoopTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-
     private final LinkedBlockingQueue<Throwable> defects = new LinkedBlockingQueue<>();
     private final NettyEventLoop loop = new NettyEventLoop("test", defects::add);
 
@@ -34,7 +33,7 @@ class NettyEventLoopTest {
             throw error;
         });
 
-        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(error);
+        assertThat(defects.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(error);
     }
 
     @Test
@@ -50,8 +49,8 @@ class NettyEventLoopTest {
                     CompletableFuture.failedFuture(new IllegalStateException(ofStage)), loop, (value, failure) -> {});
         });
 
-        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofReaction);
-        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofStage);
+        assertThat(defects.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofReaction);
+        assertThat(defects.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(ofStage);
     }
 
     @Test
@@ -62,7 +61,7 @@ class NettyEventLoopTest {
             loop.execute(() -> order.add(loop.isCurrent() ? number : -1));
         }
 
-        assertThat(loop.ask(LIMIT, () -> List.copyOf(order)))
+        assertThat(loop.ask(Patience.LIMIT, () -> List.copyOf(order)))
                 .hasSize(1000)
                 .isSorted()
                 .doesNotContain(-1);
@@ -82,7 +81,7 @@ class NettyEventLoopTest {
             order.add("now");
         });
 
-        assertThat(done.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(order).containsExactly("now", "ready 1", "ready 2", "end of pass");
     }
 
@@ -97,10 +96,10 @@ class NettyEventLoopTest {
             loop.after(Duration.ofMillis(30), fired::countDown);
         });
 
-        assertThat(fired.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(fired.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(System.nanoTime() - start)
                 .isGreaterThanOrEqualTo(Duration.ofMillis(30).toNanos());
-        assertThat(loop.ask(LIMIT, () -> List.copyOf(ran))).isEmpty();
+        assertThat(loop.ask(Patience.LIMIT, () -> List.copyOf(ran))).isEmpty();
     }
 
     @Test
@@ -109,13 +108,13 @@ class NettyEventLoopTest {
         loop.execute(() -> {
             throw planted;
         });
-        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(planted);
+        assertThat(defects.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(planted);
 
         loop.execute(() -> loop.after(Duration.ZERO, () -> {
             throw planted;
         }));
-        assertThat(defects.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(planted);
-        assertThat(loop.ask(LIMIT, () -> "still running")).isEqualTo("still running");
+        assertThat(defects.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isSameAs(planted);
+        assertThat(loop.ask(Patience.LIMIT, () -> "still running")).isEqualTo("still running");
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.quorate.server.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Shard;
-import java.time.Duration;
+import dev.quorate.testing.Patience;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TransportErrorsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String LIBRARY = "io.grpc.Parser";
     private static final String SERVER = NettyEventLoop.class.getName();
     private static final String CORE = Shard.class.getName();
@@ -60,7 +59,7 @@ class TransportErrorsTest {
         LogRecord record = new LogRecord(Level.INFO, "Transport failed");
         record.setLoggerName("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
         record.setThrown(new IllegalStateException(error));
-        loop.ask(LIMIT, () -> {
+        loop.ask(Patience.LIMIT, () -> {
             new ForwardedLog(new SystemClock()).publish(record);
             return true;
         });

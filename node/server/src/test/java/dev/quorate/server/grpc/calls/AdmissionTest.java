@@ -21,6 +21,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -154,7 +155,8 @@ class AdmissionTest {
         StreamObserver<PipelineRequest> requests =
                 KvServiceGrpc.newStub(channel).pipeline(outcomes);
         requests.onCompleted();
-        assertThat(outcomes.awaitCompletion(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(outcomes.awaitCompletion((int) Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(outcomes.getError()).isNull();
         assertThat(HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance()))
                 .isNotNull();

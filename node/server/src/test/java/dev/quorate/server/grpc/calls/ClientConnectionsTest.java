@@ -24,6 +24,7 @@ import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
@@ -43,7 +44,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -185,7 +185,7 @@ class ClientConnectionsTest {
         call.cancel("given up", null);
         // Behind the cancellation on the same connection.
         assertThat(get(KvServiceGrpc.newBlockingStub(channel))).isEqualTo(ANSWER_BYTES);
-        loop.ask(Duration.ofSeconds(10), () -> {
+        loop.ask(Patience.LIMIT, () -> {
             LargeAnswers.answer(late.get());
             return true;
         });
@@ -207,7 +207,7 @@ class ClientConnectionsTest {
     }
 
     private int sendAway() throws Exception {
-        return loop.ask(Duration.ofSeconds(10), () -> connections.sendAwayUnaryClients(Duration.ZERO));
+        return loop.ask(Patience.LIMIT, () -> connections.sendAwayUnaryClients(Duration.ZERO));
     }
 
     private static long ended(List<AtomicReference<Status>> calls, Status.Code code) {
@@ -217,7 +217,7 @@ class ClientConnectionsTest {
     }
 
     private static int get(KvServiceGrpc.KvServiceBlockingStub kv) {
-        return kv.withDeadlineAfter(10, TimeUnit.SECONDS)
+        return kv.withDeadlineAfter(Patience.LIMIT)
                 .get(GetRequest.getDefaultInstance())
                 .getSiblings(0)
                 .getValue()

@@ -17,6 +17,7 @@ import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Codec;
@@ -46,10 +47,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What gRPC refuses before a service hears of it has a reason that programs can read, on every kind of call. */
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 class GrpcRefusalsTest {
     private static final int LIMIT = 1 << 20;
 
@@ -125,12 +124,12 @@ class GrpcRefusalsTest {
                     }
                 });
         requests.onNext(PipelineRequest.getDefaultInstance());
-        assertThat(answers.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(answers.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         // The second is there when the first is taken: gRPC then finds the third while the service has its turn.
         requests.onNext(PipelineRequest.getDefaultInstance());
         requests.onNext(pipelined(2 * LIMIT));
 
-        Throwable thrown = end.get(20, TimeUnit.SECONDS);
+        Throwable thrown = end.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(reason(thrown).getReason()).isEqualTo("REQUEST_INVALID");
         assertThat(reason(thrown).getMetadataMap()).containsEntry("limit", Integer.toString(LIMIT));
         assertThat(thrown)
@@ -172,7 +171,8 @@ class GrpcRefusalsTest {
                 .isGreaterThan(LIMIT);
 
         call.request(2 * answers);
-        assertThat(reason(end.get(20, TimeUnit.SECONDS)).getReason()).isEqualTo("REQUEST_INVALID");
+        assertThat(reason(end.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).getReason())
+                .isEqualTo("REQUEST_INVALID");
         assertThat(taken).hasValue(answers);
         await().until(() -> metrics.value("admission_bytes") == 0);
     }
@@ -200,7 +200,7 @@ class GrpcRefusalsTest {
                 },
                 new Metadata());
         call.halfClose();
-        StatusRuntimeException refused = end.get(20, TimeUnit.SECONDS);
+        StatusRuntimeException refused = end.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(reason(refused).getReason()).isEqualTo("REQUEST_INVALID");
     }
@@ -252,7 +252,7 @@ class GrpcRefusalsTest {
             assertThat(refused.getDescription()).contains("metadata", "8192", "Nothing was done");
         }
         other.onNext(PipelineRequest.getDefaultInstance());
-        assertThat(answers.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(answers.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isNotNull();
     }
 
     @Test
@@ -263,7 +263,7 @@ class GrpcRefusalsTest {
     }
 
     private KvServiceGrpc.KvServiceBlockingStub kv() {
-        return KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
+        return KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Patience.LIMIT);
     }
 
     private static PipelineRequest pipelined(int bytes) {

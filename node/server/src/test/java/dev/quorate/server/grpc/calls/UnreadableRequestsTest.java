@@ -13,6 +13,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.kv.KvGrpcService;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -162,10 +163,10 @@ class UnreadableRequestsTest {
                     }
                 });
         out.onNext(PipelineRequest.getDefaultInstance().toByteArray());
-        assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo("answer");
+        assertThat(events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("answer");
         out.onNext(GARBAGE);
-        assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(served.poll(20, TimeUnit.SECONDS)).isEqualTo("operation");
-        assertThat(served.poll(20, TimeUnit.SECONDS)).isEqualTo("given up");
+        assertThat(events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(served.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("operation");
+        assertThat(served.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("given up");
     }
 }

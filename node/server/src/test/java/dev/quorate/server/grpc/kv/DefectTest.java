@@ -24,6 +24,7 @@ import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.calls.TestCalls;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ class DefectTest {
         FailsLater client = new FailsLater();
         PipelineStream stream = new PipelineStream(
                 client, call, operations(new ManualStorage()), context, 1000, () -> 1, client.ended::complete);
-        long waiting = loop.ask(Duration.ofSeconds(20), () -> {
+        long waiting = loop.ask(Patience.LIMIT, () -> {
             stream.open(PipelineResponse.Greeting.getDefaultInstance());
             stream.onNext(request.build());
             return metrics.value("admission_arriving_bytes");
@@ -87,10 +88,12 @@ class DefectTest {
         assertThat(waiting)
                 .as("what is left of the message counts")
                 .isEqualTo(request.build().getSerializedSize() + 100 * ClientQueue.OPERATION_BYTES);
-        assertThat(client.ended.get(20, TimeUnit.SECONDS)).isSameAs(stream);
+        assertThat(client.ended.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isSameAs(stream);
         assertThat(metrics.value("admission_arriving_bytes")).isZero();
         // NODE_DRAINING would tell the client that none of its open operations was applied.
-        assertThat(StatusMapping.reasonOf((StatusRuntimeException) client.error.get(20, TimeUnit.SECONDS)))
+        assertThat(StatusMapping.reasonOf(
+                        (StatusRuntimeException) client.error.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)))
                 .isEqualTo("INTERNAL");
         assertThat(ofTheNode).isEmpty();
     }
@@ -120,7 +123,8 @@ class DefectTest {
                     .build());
         });
 
-        assertThat(messagesAtNextPass.get(20, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(messagesAtNextPass.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo(1);
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.grpc.calls.TestCalls;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,7 @@ class PipelineStreamTest {
             task.run();
             loop.after(Duration.ZERO, () -> done.complete(null));
         });
-        done.get(30, TimeUnit.SECONDS);
+        done.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static final class Client extends StreamClient {

@@ -18,6 +18,7 @@ import dev.quorate.server.grpc.calls.Listening;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.Port;
+import dev.quorate.testing.Patience;
 import io.grpc.Server;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.Test;
 
 /** Both ends of both streams between two nodes. Their clock stands still unless a test moves it. */
 class CarriedAnswersTest implements Clock {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final PeerLimits LIMITS = new PeerLimits(1 << 20, 8 << 20);
 
     private final LinkedBlockingQueue<Throwable> defects = new LinkedBlockingQueue<>();
@@ -78,7 +78,7 @@ class CarriedAnswersTest implements Clock {
                 transport.carryAnswersOf(service);
                 transport.start(PeerFixture.identity(id), told, new TreeMap<>(Map.of(other.id, route)), List.of());
             });
-            await().atMost(LIMIT).until(() -> loop.ask(LIMIT, () -> transport.reachable(other.id)));
+            await().until(() -> loop.ask(Patience.LIMIT, () -> transport.reachable(other.id)));
         }
     }
 
@@ -104,15 +104,15 @@ class CarriedAnswersTest implements Clock {
     void anAnswerLeavesWithARequestOfTheSamePassWhicheverComesFirst() throws Exception {
         assertThat(carriedAfter(answer -> {
                     answer.run();
-                    answerer.transport.send(N1, 1, REQUEST, LIMIT);
+                    answerer.transport.send(N1, 1, REQUEST, Patience.LIMIT);
                 }))
                 .isOne();
         assertThat(carriedAfter(answer -> {
-                    answerer.transport.send(N1, 2, REQUEST, LIMIT);
+                    answerer.transport.send(N1, 2, REQUEST, Patience.LIMIT);
                     answer.run();
                 }))
                 .isEqualTo(2);
-        await().atMost(LIMIT).until(() -> asker.asked.size() == 2);
+        await().until(() -> asker.asked.size() == 2);
     }
 
     @Test
@@ -126,7 +126,7 @@ class CarriedAnswersTest implements Clock {
         long carried = carriedAfter(answer -> {
             nanos += Duration.ofMillis(100).toNanos();
             answer.run();
-            answerer.transport.send(N1, 1, REQUEST, LIMIT);
+            answerer.transport.send(N1, 1, REQUEST, Patience.LIMIT);
         });
 
         assertThat(carried).isZero();
@@ -146,17 +146,17 @@ class CarriedAnswersTest implements Clock {
 
     /** Has one request answered in a pass that the test fills, checks that the answer arrives, and returns how many answers were carried so far. */
     private long carriedAfter(Consumer<Runnable> pass) throws Exception {
-        long connection = loop.ask(LIMIT, () -> asker.transport.send(N2, 7, REQUEST, LIMIT));
-        Consumer<PeerReply> answer = answerer.asked.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        long connection = loop.ask(Patience.LIMIT, () -> asker.transport.send(N2, 7, REQUEST, Patience.LIMIT));
+        Consumer<PeerReply> answer = answerer.asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         onLoop(() -> pass.accept(() -> answer.accept(PeerReply.Replicated.INSTANCE)));
 
-        assertThat(asker.told.events.poll(LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(asker.told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(new PeerFixture.Told.Reply(N2, connection, 7, PeerReply.Replicated.INSTANCE));
-        return loop.ask(LIMIT, () -> answerer.metrics.value("peer_answers_carried_total"));
+        return loop.ask(Patience.LIMIT, () -> answerer.metrics.value("peer_answers_carried_total"));
     }
 
     private void onLoop(Runnable task) throws Exception {
-        loop.ask(LIMIT, () -> {
+        loop.ask(Patience.LIMIT, () -> {
             task.run();
             return true;
         });

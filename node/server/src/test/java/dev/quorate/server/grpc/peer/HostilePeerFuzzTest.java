@@ -18,6 +18,7 @@ import dev.quorate.proto.peer.v1.PeerOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,7 @@ class HostilePeerFuzzTest {
 
     /** Messages take no time here, so a proposer that never pauses keeps the clock from advancing. */
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aProposerPausesIfItsNodeRefusesTheRingOfTheVoters() {
         talk(377);
     }

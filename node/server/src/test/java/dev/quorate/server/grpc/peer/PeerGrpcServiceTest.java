@@ -39,6 +39,7 @@ import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
+import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -62,8 +63,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The called end of a peer stream, against a caller that does as the test says. */
 class PeerGrpcServiceTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-
     private static final long MAX_BYTES = 4 << 20;
     private static final int MAX_MESSAGE_BYTES = PeerLimits.of(0, 0).messageBytes();
 
@@ -140,8 +139,8 @@ class PeerGrpcServiceTest {
                 .addOperations(PeerCodec.operation(11, REQUEST, Duration.ofSeconds(3)))
                 .addOperations(PeerCodec.operation(12, REQUEST, Duration.ofSeconds(3)))
                 .build());
-        Asked first = asked.poll(20, TimeUnit.SECONDS);
-        Asked second = asked.poll(20, TimeUnit.SECONDS);
+        Asked first = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        Asked second = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(first.from()).isEqualTo(N2);
         assertThat(first.request()).isEqualTo(REQUEST);
         assertThat(first.timeout()).isEqualTo(Duration.ofSeconds(3));
@@ -165,7 +164,7 @@ class PeerGrpcServiceTest {
         caller.out.onNext(ExchangeRequest.newBuilder()
                 .addOperations(PeerCodec.operation(11, REQUEST, Duration.ofSeconds(30)))
                 .build());
-        Asked first = asked.poll(20, TimeUnit.SECONDS);
+        Asked first = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
 
         loop.execute(() -> first.answer().accept(new PeerReply.ReadReply(LargeObject.of(7 << 20))));
 
@@ -208,7 +207,8 @@ class PeerGrpcServiceTest {
         caller.out.onNext(ExchangeRequest.getDefaultInstance());
 
         assertThat(caller.next().getAnswersCount()).isZero();
-        assertThat(loop.ask(LIMIT, () -> metrics.value("defects_total"))).isEqualTo(1);
+        assertThat(loop.ask(Patience.LIMIT, () -> metrics.value("defects_total")))
+                .isEqualTo(1);
     }
 
     @Test
@@ -242,7 +242,8 @@ class PeerGrpcServiceTest {
                         .setRingDigest(1))
                 .build());
         assertThat(ahead.next().getGreeting().getRingVersion()).isEqualTo(1);
-        assertThat(ringVersions.poll(20, TimeUnit.SECONDS)).isEqualTo("n2 7");
+        assertThat(ringVersions.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo("n2 7");
     }
 
     @Test
@@ -255,7 +256,8 @@ class PeerGrpcServiceTest {
                 .setGreeting(n3.toBuilder().setRingVersion(2))
                 .build());
         assertThat(joined.next().getGreeting().getExpectedNode()).isEqualTo(3);
-        assertThat(ringVersions.poll(20, TimeUnit.SECONDS)).isEqualTo("n3 2");
+        assertThat(ringVersions.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo("n3 2");
     }
 
     @ParameterizedTest
@@ -346,15 +348,15 @@ class PeerGrpcServiceTest {
             caller.out.onNext(message.build());
         }
 
-        await().atMost(LIMIT).until(() -> asked.size() >= PeerStream.MAX_OPEN);
-        assertThat(loop.ask(LIMIT, asked::size)).isEqualTo(PeerStream.MAX_OPEN);
+        await().until(() -> asked.size() >= PeerStream.MAX_OPEN);
+        assertThat(loop.ask(Patience.LIMIT, asked::size)).isEqualTo(PeerStream.MAX_OPEN);
 
         loop.execute(() -> {
             for (Asked each : asked) {
                 each.answer().accept(PeerReply.Replicated.INSTANCE);
             }
         });
-        await("room again").atMost(LIMIT).until(() -> asked.size() == batches * batch);
+        await("room again").until(() -> asked.size() == batches * batch);
     }
 
     @Test
@@ -390,11 +392,11 @@ class PeerGrpcServiceTest {
                     .build());
         }
 
-        await().atMost(LIMIT).until(() -> asked.size() >= 4);
-        assertThat(loop.ask(LIMIT, asked::size)).isEqualTo(4);
+        await().until(() -> asked.size() >= 4);
+        assertThat(loop.ask(Patience.LIMIT, asked::size)).isEqualTo(4);
 
         loop.execute(() -> asked.forEach(each -> each.answer().accept(PeerReply.Replicated.INSTANCE)));
-        await("room again").atMost(LIMIT).until(() -> asked.size() == 8);
+        await("room again").until(() -> asked.size() == 8);
     }
 
     @Test
@@ -405,13 +407,13 @@ class PeerGrpcServiceTest {
                 .addOperations(PeerCodec.operation(1, REQUEST, Duration.ofSeconds(60)))
                 .addOperations(PeerCodec.operation(2, REQUEST, Duration.ofSeconds(60)))
                 .build());
-        await().atMost(LIMIT).until(() -> asked.size() == 2);
+        await().until(() -> asked.size() == 2);
         Actor actor = new Actor(1, 1, 1);
         Sibling sibling = new Sibling(new Dot(actor, 1), 1, Sibling.Content.VALUE, Bytes.owning(new byte[100_000]));
         PeerReply large = new PeerReply.ReadReply(
                 VersionedObject.of(CausalContext.EMPTY.withInterval(actor, 1, 1, 0), List.of(sibling)));
 
-        long held = loop.ask(LIMIT, () -> {
+        long held = loop.ask(Patience.LIMIT, () -> {
             asked.remove().answer().accept(large);
             asked.remove().answer().accept(PeerReply.Replicated.INSTANCE);
             return metrics.value("peer_answer_bytes");
@@ -419,7 +421,7 @@ class PeerGrpcServiceTest {
 
         assertThat(held).isGreaterThan(100_000);
         assertThat(caller.next().getAnswersList()).extracting(PeerAnswer::getId).containsExactly(2L, 1L);
-        await().atMost(LIMIT).until(() -> metrics.value("peer_answer_bytes") == 0);
+        await().until(() -> metrics.value("peer_answer_bytes") == 0);
     }
 
     @Test
@@ -448,7 +450,7 @@ class PeerGrpcServiceTest {
         }
 
         ExchangeResponse next() throws Exception {
-            Object event = events.poll(20, TimeUnit.SECONDS);
+            Object event = events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(event).isInstanceOf(ExchangeResponse.class);
             return (ExchangeResponse) event;
         }
@@ -458,7 +460,7 @@ class PeerGrpcServiceTest {
         }
 
         StatusRuntimeException broken() throws Exception {
-            Object event = events.poll(20, TimeUnit.SECONDS);
+            Object event = events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(event).isInstanceOf(StatusRuntimeException.class);
             return (StatusRuntimeException) event;
         }

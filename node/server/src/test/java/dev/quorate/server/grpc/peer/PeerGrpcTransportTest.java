@@ -24,6 +24,7 @@ import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.Patience;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -47,7 +48,6 @@ import org.junit.jupiter.api.Test;
 
 /** The calling end of a peer stream, against a peer that does as the test says. */
 class PeerGrpcTransportTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long QUEUE_BYTES = 1 << 20;
     private static final PeerLimits LIMITS = new PeerLimits(QUEUE_BYTES, 8 << 20);
@@ -100,7 +100,7 @@ class PeerGrpcTransportTest {
         peer.out.onNext(ExchangeResponse.newBuilder()
                 .addAnswers(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
                 .build());
-        assertThat(told.events.poll(20, TimeUnit.SECONDS))
+        assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(new PeerFixture.Told.Reply(N2, connection, 7, PeerReply.Replicated.INSTANCE));
     }
 
@@ -176,7 +176,7 @@ class PeerGrpcTransportTest {
                     .addAnswers(PeerCodec.answer(2, PeerReply.Replicated.INSTANCE))
                     .build());
 
-            assertThat(told.events.poll(20, TimeUnit.SECONDS))
+            assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(new PeerFixture.Told.Reply(N2, connection, 2, PeerReply.Replicated.INSTANCE));
             assertThat(log.lines()).singleElement().asString().contains("cannot be decoded");
         }
@@ -201,7 +201,8 @@ class PeerGrpcTransportTest {
 
         peer.out.onError(Status.INTERNAL.withDescription("broken by the test").asRuntimeException());
 
-        assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo(new PeerFixture.Told.Lost(N2, first));
+        assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo(new PeerFixture.Told.Lost(N2, first));
         awaitReachable();
         assertThat(onLoop(() -> transport.send(N2, 2, REQUEST, TIMEOUT))).isGreaterThan(first);
     }
@@ -211,7 +212,7 @@ class PeerGrpcTransportTest {
         connect();
         peer.answersProbes = false;
 
-        await().atMost(LIMIT).until(() -> !onLoop(() -> transport.reachable(N2)));
+        await().until(() -> !onLoop(() -> transport.reachable(N2)));
         assertThat(onLoop(() -> transport.unreachableBecause(N2))).contains("has not answered for");
         assertThat(onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT))).isEqualTo(PeerTransport.NOT_SENT);
         assertThat(told.events).as("the connection stands").isEmpty();
@@ -244,9 +245,8 @@ class PeerGrpcTransportTest {
                 .greetingTo(N1);
         begin(server.getPort());
 
-        await().atMost(LIMIT)
-                .until(() -> onLoop(() -> transport.unreachableBecause(N2))
-                        .startsWith("CLUSTER_MISMATCH: node n1 belongs to cluster " + PeerFixture.CLUSTER));
+        await().until(() -> onLoop(() -> transport.unreachableBecause(N2))
+                .startsWith("CLUSTER_MISMATCH: node n1 belongs to cluster " + PeerFixture.CLUSTER));
         assertThat(onLoop(() -> transport.reachable(N2))).isFalse();
         assertThat(told.events).isEmpty();
     }
@@ -257,8 +257,7 @@ class PeerGrpcTransportTest {
                 PeerFixture.identity(N2).greetingTo(N1).toBuilder().setNode(1).build();
         begin(server.getPort());
 
-        await().atMost(LIMIT)
-                .until(() -> onLoop(() -> transport.unreachableBecause(N2)).startsWith("CLUSTER_MISMATCH"));
+        await().until(() -> onLoop(() -> transport.unreachableBecause(N2)).startsWith("CLUSTER_MISMATCH"));
     }
 
     @Test
@@ -269,9 +268,8 @@ class PeerGrpcTransportTest {
         }
         begin(free);
 
-        await().atMost(LIMIT)
-                .until(() -> onLoop(() -> transport.unreachableBecause(N2))
-                        .equals("127.0.0.1:" + free + " refused the connection: no node listens there"));
+        await().until(() -> onLoop(() -> transport.unreachableBecause(N2))
+                .equals("127.0.0.1:" + free + " refused the connection: no node listens there"));
     }
 
     @Test
@@ -279,9 +277,8 @@ class PeerGrpcTransportTest {
         try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             begin(mute.getLocalPort());
 
-            await().atMost(LIMIT)
-                    .until(() -> onLoop(() -> transport.unreachableBecause(N2))
-                            .contains("did not accept the connection and greet"));
+            await().until(() ->
+                    onLoop(() -> transport.unreachableBecause(N2)).contains("did not accept the connection and greet"));
         }
     }
 
@@ -297,13 +294,15 @@ class PeerGrpcTransportTest {
     @Test
     void peersComeAndGo() throws Exception {
         connect();
-        assertThat(told.ringVersions.poll(20, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(told.ringVersions.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo(1);
         long connection = onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT));
         onLoop(() -> {
             transport.partFrom(N2);
             return true;
         });
-        assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo(new PeerFixture.Told.Lost(N2, connection));
+        assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo(new PeerFixture.Told.Lost(N2, connection));
         assertThat(onLoop(() -> transport.unreachableBecause(N2))).contains("not a member");
         assertThat(onLoop(() -> transport.send(N2, 2, REQUEST, TIMEOUT))).isEqualTo(PeerTransport.NOT_SENT);
 
@@ -327,7 +326,8 @@ class PeerGrpcTransportTest {
         peer.refusal = StatusMapping.exception(
                 StatusMapping.of(new ConnectionEnd(ConnectionEnd.Reason.NODE_REMOVED, "n1 has left this cluster")));
         begin(server.getPort());
-        assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo("NODE_REMOVED: n1 has left this cluster");
+        assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo("NODE_REMOVED: n1 has left this cluster");
     }
 
     private static TreeMap<NodeId, PeerRoute> addresses(String... addresses) {
@@ -351,11 +351,11 @@ class PeerGrpcTransportTest {
     }
 
     private void awaitReachable() {
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.reachable(N2)));
+        await().until(() -> onLoop(() -> transport.reachable(N2)));
     }
 
     private <T> T onLoop(Supplier<T> task) throws Exception {
-        return loop.ask(LIMIT, task);
+        return loop.ask(Patience.LIMIT, task);
     }
 
     /** Greets and answers probes, and nothing else by default. */
@@ -368,7 +368,7 @@ class PeerGrpcTransportTest {
         volatile StreamObserver<ExchangeResponse> out;
 
         ExchangeRequest nextBatch() throws InterruptedException {
-            return batches.poll(20, TimeUnit.SECONDS);
+            return batches.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @Override

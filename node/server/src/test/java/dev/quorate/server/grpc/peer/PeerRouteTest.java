@@ -13,12 +13,12 @@ import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.Patience;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 
 /** How a node finds its peers, whatever their addresses are. */
 class PeerRouteTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     /** Nothing listens there: the connection is refused at once. */
     private static final String CLOSED = "127.0.0.1:1";
 
@@ -85,7 +84,7 @@ class PeerRouteTest {
         peers.put(N2, new PeerRoute(List.of(open), false));
         begin(peers, List.of());
 
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.reachable(N2) && transport.untriedPeers() == 0));
+        await().until(() -> onLoop(() -> transport.reachable(N2) && transport.untriedPeers() == 0));
         for (NodeId peer : reasons.keySet()) {
             assertThat(onLoop(() -> transport.reachable(peer))).isFalse();
             assertThat(onLoop(() -> transport.unreachableBecause(peer))).contains(reasons.get(peer));
@@ -95,27 +94,27 @@ class PeerRouteTest {
     @Test
     void allAddressesAreTriedAndAllReasonsReported() throws Exception {
         begin(peer(false, CLOSED, "10.0.0.256:1"), List.of());
-        await().atMost(LIMIT)
-                .until(() -> onLoop(() -> transport.unreachableBecause(N2))
-                        .matches("127.0.0.1:1 refused the connection.*; the address '10.0.0.256:1' is not a"
-                                + " valid IPv4.*"));
+        await().until(() -> onLoop(() -> transport.unreachableBecause(N2))
+                .matches(
+                        "127.0.0.1:1 refused the connection.*; the address '10.0.0.256:1' is not a" + " valid IPv4.*"));
         onLoop(() -> {
             transport.meet(peer(false, CLOSED, "10.0.0.256:1", open));
             return true;
         });
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.reachable(N2)));
+        await().until(() -> onLoop(() -> transport.reachable(N2)));
     }
 
     @Test
     void aPeerIsFoundAtTheAddressThatItReports() throws Exception {
         begin(peer(false, CLOSED), List.of());
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.untriedPeers() == 0));
+        await().until(() -> onLoop(() -> transport.untriedPeers() == 0));
         onLoop(() -> {
             transport.heardFrom(N2, open);
             return true;
         });
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.reachable(N2)));
-        assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo(THERE);
+        await().until(() -> onLoop(() -> transport.reachable(N2)));
+        assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo(THERE);
     }
 
     @Test
@@ -125,7 +124,7 @@ class PeerRouteTest {
             transport.heardFrom(N2, open);
             return true;
         });
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.untriedPeers() == 0));
+        await().until(() -> onLoop(() -> transport.untriedPeers() == 0));
         assertThat(onLoop(() -> transport.unreachableBecause(N2)))
                 .startsWith(CLOSED)
                 .doesNotContain(open);
@@ -134,7 +133,7 @@ class PeerRouteTest {
     @Test
     void aNodeThatReachesNoPeerAsksItsSeeds() throws Exception {
         begin(peer(false, CLOSED), List.of(CLOSED, open));
-        await().atMost(LIMIT).until(() -> onLoop(() -> transport.reachable(N2)));
+        await().until(() -> onLoop(() -> transport.reachable(N2)));
     }
 
     @Test
@@ -144,7 +143,7 @@ class PeerRouteTest {
         proxy.forEach(System::setProperty);
         try {
             begin(peer(false, open), List.of());
-            await().atMost(LIMIT).until(() -> onLoop(() -> transport.reachable(N2)));
+            await().until(() -> onLoop(() -> transport.reachable(N2)));
         } finally {
             proxy.keySet().forEach(System::clearProperty);
         }
@@ -162,7 +161,7 @@ class PeerRouteTest {
     }
 
     private <T> T onLoop(Supplier<T> task) throws Exception {
-        return loop.ask(LIMIT, task);
+        return loop.ask(Patience.LIMIT, task);
     }
 
     /** n2, as far as greeting goes. */

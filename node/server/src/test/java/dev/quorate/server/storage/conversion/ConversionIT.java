@@ -17,6 +17,7 @@ import dev.quorate.server.storage.engine.EngineAccess;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.runs.RunDisk;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,24 +108,21 @@ class ConversionIT {
     /** Each hot key is replaced and then deleted, so a slow conversion does not mean more data. */
     private void serveUntil(LmdbStorage storage, int[] versions, Predicate<LmdbTables> done) {
         SplittableRandom random = new SplittableRandom(1);
-        await().atMost(Duration.ofMinutes(4))
-                .pollInterval(Duration.ofMillis(2))
-                .pollInSameThread()
-                .until(() -> {
-                    int hot = random.nextInt(HOT_KEYS);
-                    if (versions[hot] < 2) {
-                        WriteBatch batch = ++versions[hot] == 1
-                                ? WriteBatch.put(Table.DATA, key(hot), value(hot, 1))
-                                : new WriteBatch().andDelete(Table.DATA, key(hot));
-                        loop.await(loop.<CompletionStage<Storage.Durable>>call(() -> storage.commit(batch)));
-                    }
-                    random.ints(5, 0, versions.length).forEach(number -> assertHas(storage, number, versions[number]));
-                    assertThat(fatal).isNotDone();
-                    assertThat(EngineAccess.roomOf(storage).shortage())
-                            .as("why puts are refused")
-                            .isNull();
-                    return done.test(EngineAccess.tablesOf(storage));
-                });
+        await().pollInterval(Duration.ofMillis(2)).pollInSameThread().until(() -> {
+            int hot = random.nextInt(HOT_KEYS);
+            if (versions[hot] < 2) {
+                WriteBatch batch = ++versions[hot] == 1
+                        ? WriteBatch.put(Table.DATA, key(hot), value(hot, 1))
+                        : new WriteBatch().andDelete(Table.DATA, key(hot));
+                loop.await(loop.<CompletionStage<Storage.Durable>>call(() -> storage.commit(batch)));
+            }
+            random.ints(5, 0, versions.length).forEach(number -> assertHas(storage, number, versions[number]));
+            assertThat(fatal).isNotDone();
+            assertThat(EngineAccess.roomOf(storage).shortage())
+                    .as("why puts are refused")
+                    .isNull();
+            return done.test(EngineAccess.tablesOf(storage));
+        });
     }
 
     private void assertHas(LmdbStorage storage, int number, int version) {
@@ -245,7 +243,7 @@ class ConversionIT {
                 5,
                 StorageConfig.ReadMode.POOL,
                 2,
-                Duration.ofSeconds(30));
+                Patience.LIMIT);
         return EngineAccess.open(config, loop, (what, cause) -> fatal.complete(cause), disk);
     }
 

@@ -199,8 +199,7 @@ class ConversionLawTest {
                 for (int flush = 0; flush < 2 * MergePolicy.MOST_RUNS; flush++) {
                     world.change(10);
                     world.merger.wake();
-                    await().atMost(Duration.ofMinutes(1))
-                            .pollInterval(Duration.ofMillis(5))
+                    await().pollInterval(Duration.ofMillis(5))
                             .until(() -> world.merger.running().isEmpty());
                 }
             } finally {

@@ -24,6 +24,7 @@ import dev.quorate.server.storage.StorageConfig.ReadMode;
 import dev.quorate.server.storage.runs.Pace;
 import dev.quorate.server.storage.runs.RunCursor;
 import dev.quorate.server.storage.runs.RunStore;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,7 +105,6 @@ class BucketScanTest {
                 host.commit(batch);
                 if (round % 3 == 0) {
                     await().pollInterval(Duration.ofMillis(1))
-                            .atMost(Duration.ofMinutes(1))
                             .until(() -> !host.<Boolean>onLoop(host.storage()::isFlushing));
                 }
 
@@ -165,16 +165,6 @@ class BucketScanTest {
 
     private static StorageConfig withLargeTables(Path directory) {
         return new StorageConfig(
-                directory,
-                8 << 20,
-                2 << 20,
-                32 << 20,
-                Duration.ofHours(1),
-                0,
-                0,
-                0,
-                ReadMode.POOL,
-                2,
-                Duration.ofSeconds(20));
+                directory, 8 << 20, 2 << 20, 32 << 20, Duration.ofHours(1), 0, 0, 0, ReadMode.POOL, 2, Patience.LIMIT);
     }
 }

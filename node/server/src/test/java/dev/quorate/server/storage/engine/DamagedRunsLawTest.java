@@ -27,6 +27,7 @@ import dev.quorate.server.storage.runs.Merger;
 import dev.quorate.server.storage.runs.Pace;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.runs.RunReader;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -35,7 +36,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -61,7 +61,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DamagedRunsLawTest {
     private static final int PAGE_BYTES = 4096;
     private static final long MAP_BYTES = 64 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
     private final SortedMap<Bytes, Optional<Bytes>> expected = new TreeMap<>();
@@ -182,13 +181,12 @@ class DamagedRunsLawTest {
         destroyBlockOf(files, 1);
         open(RunDisk.REAL);
         merger.start();
-        await().atMost(PATIENCE)
-                .until(() -> !port.found().isEmpty() && merger.running().isEmpty());
+        await().until(() -> !port.found().isEmpty() && merger.running().isEmpty());
         erase(HashSpans.NONE);
         assertThat(files).allMatch(Files::exists);
 
         HashSpans erased = repair();
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             merger.wake();
             return tables.runs().root().runCount() == 1;
         });
@@ -323,7 +321,7 @@ class DamagedRunsLawTest {
     }
 
     private void erase(HashSpans spans) throws Exception {
-        port.erase(spans).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        port.erase(spans).toCompletableFuture().get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private boolean canScan() {

@@ -13,6 +13,7 @@ import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.damage.TestTables;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.memtable.MemoryTable;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ class FlusherTest {
         tables.recordStart(2);
         assertThat(tables.closedCleanly()).isFalse();
         assertThat(tables.checkpoint()).isEqualTo(6);
-        assertThat(tables.close(1_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
     }
 
     /** LMDB lends pages out again two transactions after the one that freed them. */
@@ -114,7 +115,7 @@ class FlusherTest {
         tables.giveBack(MIB);
         tables.commit(large, null);
         assertThat(tables.sizes().setAsideBytes()).isZero();
-        assertThat(tables.close(1_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
     }
 
     @Test
@@ -131,13 +132,13 @@ class FlusherTest {
         }
         tables.setAside(MIB);
         assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB);
-        assertThat(tables.close(1_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
         tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB);
         tables.giveBack(MIB / 2);
         assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB / 2);
         assertThat(tables.lastStartId()).isEqualTo(1);
-        assertThat(tables.close(1_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
     }
 
     /** Until not even the smallest transaction fits; returns what did. */
@@ -169,7 +170,7 @@ class FlusherTest {
     @Test
     void anErrorOfLmdbIsReportedOnceAndEndsTheFlusher() throws Exception {
         LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
-        assertThat(tables.close(1_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
         CompletableFuture<Throwable> failed = new CompletableFuture<>();
         Flusher flusher = new Flusher(tables, new DiskSpace(directory, 0, 0), new Flusher.Events() {
             @Override
@@ -187,7 +188,7 @@ class FlusherTest {
         table.freeze();
         flusher.start();
         flusher.flush(List.of(table), 1);
-        assertThat(failed.get(30, TimeUnit.SECONDS)).hasMessageContaining("closed");
+        assertThat(failed.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).hasMessageContaining("closed");
         flusher.halt();
         assertThat(flusher.room().isUsedUp()).isFalse();
     }

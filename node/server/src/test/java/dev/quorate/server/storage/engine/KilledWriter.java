@@ -10,6 +10,7 @@ import dev.quorate.server.storage.DirectoryInUseException;
 import dev.quorate.server.storage.SilentMetrics;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.TestLoop;
+import dev.quorate.testing.Patience;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class KilledWriter {
                 0,
                 StorageConfig.ReadMode.AUTO,
                 2,
-                Duration.ofSeconds(30));
+                Patience.LIMIT);
     }
 
     /** Batch {@code number}: one key written or deleted, and the number itself, atomically. */

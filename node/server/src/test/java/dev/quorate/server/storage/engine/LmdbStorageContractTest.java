@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.StorageContractTest;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.StorageConfig.ReadMode;
+import dev.quorate.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -83,16 +84,6 @@ class LmdbStorageContractTest {
 
     static StorageConfig small(Path directory, ReadMode reads) {
         return new StorageConfig(
-                directory,
-                2 << 20,
-                512 << 10,
-                2048,
-                Duration.ofMillis(50),
-                64 << 20,
-                0,
-                0,
-                reads,
-                2,
-                Duration.ofSeconds(20));
+                directory, 2 << 20, 512 << 10, 2048, Duration.ofMillis(50), 64 << 20, 0, 0, reads, 2, Patience.LIMIT);
     }
 }

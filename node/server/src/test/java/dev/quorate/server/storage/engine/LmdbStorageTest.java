@@ -29,6 +29,7 @@ import dev.quorate.server.storage.damage.TestTables;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.lmdb.ReadAhead;
 import dev.quorate.server.system.DamageAdvice;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -332,7 +333,7 @@ class LmdbStorageTest {
                 0,
                 ReadMode.LOOP,
                 2,
-                Duration.ofSeconds(20));
+                Patience.LIMIT);
     }
 
     /** Each read was admitted before its size was known. */
@@ -407,7 +408,7 @@ class LmdbStorageTest {
                 0,
                 ReadMode.POOL,
                 2,
-                Duration.ofSeconds(20));
+                Patience.LIMIT);
         LmdbStorage storage = open(small);
         int keys = 200;
         CompletableFuture<Integer> rounds = new CompletableFuture<>();
@@ -537,9 +538,7 @@ class LmdbStorageTest {
                 commit(storage, hashed(key), 60);
             }
             LmdbStorage emptied = storage;
-            await("puts are taken again")
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> refusal(emptied, WriteKind.CLIENT_PUT) == null);
+            await("puts are taken again").until(() -> refusal(emptied, WriteKind.CLIENT_PUT) == null);
             assertThat(loop.<StorageStats>call(storage::stats).shortage()).isEmpty();
             assertThat(get(storage, hashed(0))).isEqualTo(Bytes.owning(new byte[60]));
         }
@@ -652,6 +651,6 @@ class LmdbStorageTest {
                 0,
                 mode,
                 2,
-                Duration.ofSeconds(20));
+                Patience.LIMIT);
     }
 }

@@ -17,6 +17,7 @@ import dev.quorate.server.storage.runs.RangeId;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.runs.RunRange;
 import dev.quorate.server.storage.runs.RunReader;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +114,6 @@ public final class ModelledRuns implements AutoCloseable {
 
     @Override
     public void close() {
-        assertThat(tables.close(10_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
     }
 }

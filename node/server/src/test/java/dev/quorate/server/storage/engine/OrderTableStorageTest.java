@@ -28,6 +28,7 @@ import dev.quorate.server.storage.memtable.MemoryTable;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.space.SpaceKeeper;
 import dev.quorate.server.system.SalvageFile;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -234,7 +235,7 @@ class OrderTableStorageTest {
                 0,
                 StorageConfig.ReadMode.LOOP,
                 1,
-                Duration.ofSeconds(60));
+                Patience.LIMIT);
         storage = EngineAccess.open(config, loop, (what, cause) -> fatal.complete(cause), disk);
     }
 

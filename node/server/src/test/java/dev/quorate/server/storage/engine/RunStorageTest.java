@@ -146,9 +146,6 @@ class RunStorageTest {
     }
 
     private static void until(Callable<Boolean> holds) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(2))
-                .until(holds);
+        await().pollInSameThread().pollInterval(Duration.ofMillis(2)).until(holds);
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.TestLoop;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +77,8 @@ class SeveralLoopsStorageTest {
                 String name = life + "-" + writer + "-";
                 loops.get(loop).execute(() -> keepWriting(storages.get(loop), loop, name, 0, enough));
             }
-            assertThat(enough.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(enough.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             if (random.nextInt(4) == 0) {
                 storages.get(0).close();
             } else {

@@ -25,12 +25,12 @@ import dev.quorate.server.storage.TestLoop;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.lmdb.TableSizes;
 import dev.quorate.server.storage.space.SpaceAccess;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StorageFullDiskIT {
     private static final long MIB = 1 << 20;
     private static final int TOMBSTONE_BYTES = 60;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @TempDir
     Path temporary;
@@ -73,7 +72,7 @@ class StorageFullDiskIT {
             LmdbStorage filled = open(config, true);
             write(filled, WriteKind.CLIENT_PUT, 1000, 4000);
             filled.compact();
-            await().atMost(PATIENCE).until(() -> stats(filled).compaction() == null);
+            await().until(() -> stats(filled).compaction() == null);
             assertThat(SpaceAccess.spareBytes(filled.shared().room)).isPositive();
             filled.halt();
             disk.leave(0);
@@ -81,10 +80,9 @@ class StorageFullDiskIT {
             LmdbStorage storage = open(config);
             assertThat(refusal(storage, WriteKind.CLIENT_PUT)).isEqualTo(Pressure.STORAGE_FULL);
             write(storage, WriteKind.CLIENT_DELETE, 900, TOMBSTONE_BYTES);
-            await().atMost(PATIENCE)
-                    .until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null
-                            && stats(storage).dataFileBytes() < MIB
-                            && SpaceAccess.spareBytes(storage.shared().room) > 0);
+            await().until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null
+                    && stats(storage).dataFileBytes() < MIB
+                    && SpaceAccess.spareBytes(storage.shared().room) > 0);
             storage.halt();
 
             LmdbStorage again = open(config);
@@ -106,12 +104,11 @@ class StorageFullDiskIT {
             LmdbStorage filled = open(config, true);
             changeGroups(filled, WriteKind.CLIENT_PUT, IntStream.range(0, keys));
             filled.compact();
-            await().atMost(PATIENCE).until(() -> stats(filled).compaction() == null);
+            await().until(() -> stats(filled).compaction() == null);
             TableSizes sizes = filled.shared().tables.sizes();
             long orderBytes = sizes.orderBytes();
             assertThat(orderBytes).isGreaterThan(keys * 400L);
-            await().atMost(PATIENCE)
-                    .until(() -> SpaceAccess.spareBytes(filled.shared().room) + sizes.reusableBytes() > orderBytes);
+            await().until(() -> SpaceAccess.spareBytes(filled.shared().room) + sizes.reusableBytes() > orderBytes);
             long runBytes = filled.shared().tables.runs().root().fileBytes();
             filled.halt();
             disk.leave(0);
@@ -123,7 +120,7 @@ class StorageFullDiskIT {
                     IntStream.range(0, keys).filter(key -> key % 10 != 0));
             storage.compact();
             LmdbTables tables = storage.shared().tables;
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(tables.runs().root().fileBytes()).isLessThan(runBytes / 4);
                 // LMDB merges a leaf only when it is less than a quarter full, and hardly ever a branch. With two or
                 // three entries left in each leaf, a tenth of the keys needs up to two fifths of the pages.
@@ -150,7 +147,7 @@ class StorageFullDiskIT {
     private void changeGroups(LmdbStorage storage, WriteKind kind, IntStream keys) {
         keys.forEach(key -> {
             if (refusal(storage, kind) != null) {
-                await().atMost(PATIENCE).until(() -> refusal(storage, kind) == null);
+                await().until(() -> refusal(storage, kind) == null);
             }
             Bytes entry = inOrder(key);
             WriteBatch batch = kind == WriteKind.CLIENT_PUT
@@ -171,10 +168,10 @@ class StorageFullDiskIT {
     void theMapLimitsTheSumOfTheRuns() throws IOException, InterruptedException {
         LmdbStorage storage = open(config(temporary, 4 * MIB, 0), true);
         write(storage, WriteKind.REPLICA_MERGE, 500, 9000);
-        await().atMost(PATIENCE).until(() -> refusal(storage, WriteKind.REPLICA_PUT) == Pressure.STORAGE_FULL);
+        await().until(() -> refusal(storage, WriteKind.REPLICA_PUT) == Pressure.STORAGE_FULL);
         assertThat(stats(storage).shortage()).contains("of the 4 MiB of storage.map are in use");
         write(storage, WriteKind.CLIENT_DELETE, 300, TOMBSTONE_BYTES);
-        await().atMost(PATIENCE).until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null);
+        await().until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null);
         storage.close();
         assertThat(fatal).isNotDone();
     }
@@ -191,14 +188,14 @@ class StorageFullDiskIT {
                 0,
                 ReadMode.LOOP,
                 1,
-                Duration.ofSeconds(10));
+                Patience.LIMIT);
     }
 
     private void fillUpAndMakeRoom(Ballast disk, boolean inRuns) throws IOException, InterruptedException {
         StorageConfig config = config(disk.mount(), 0, 0);
         LmdbStorage storage = open(config, inRuns);
         int acknowledged = 0;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long deadline = System.nanoTime() + Patience.LIMIT.toNanos();
         // A merge may make a little room at any moment, so the refusal is not asked for twice.
         for (Pressure refused = null;
                 refused != Pressure.STORAGE_FULL;
@@ -223,7 +220,7 @@ class StorageFullDiskIT {
         assertThat(get(storage, "key" + (acknowledged - 1))).isNotNull();
         disk.remove();
         LmdbStorage restarted = storage;
-        await().atMost(PATIENCE).until(() -> refusal(restarted, WriteKind.CLIENT_PUT) == null);
+        await().until(() -> refusal(restarted, WriteKind.CLIENT_PUT) == null);
         commit(storage, "one more", 1000);
         storage.close();
         storage = open(config);
@@ -240,7 +237,7 @@ class StorageFullDiskIT {
     private void write(LmdbStorage storage, WriteKind kind, int keys, int bytes) {
         for (int key = 0; key < keys; key++) {
             if (refusal(storage, kind) != null) {
-                await().atMost(PATIENCE).until(() -> refusal(storage, kind) == null);
+                await().until(() -> refusal(storage, kind) == null);
             }
             commit(storage, "key" + key, bytes);
         }

@@ -10,6 +10,7 @@ import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
 import dev.quorate.server.storage.SilentMetrics;
 import dev.quorate.server.storage.TestLoop;
+import dev.quorate.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -81,7 +82,8 @@ class StorageKillIT {
                     .contains("in use: ")
                     .contains(directory.toString())
                     .contains("process " + ProcessHandle.current().pid());
-            assertThat(second.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(second.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         } finally {
             second.destroyForcibly();
             storage.close();
@@ -113,7 +115,8 @@ class StorageKillIT {
                 line = wholeLine(lines);
             }
             killer.join();
-            assertThat(writer.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(writer.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             return acknowledged;
         } finally {
             writer.destroyForcibly();

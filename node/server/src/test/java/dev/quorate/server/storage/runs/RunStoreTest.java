@@ -32,8 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readers, flushes and merges on their own threads. */
 class RunStoreTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @TempDir
     Path directory;
 
@@ -226,6 +224,6 @@ class RunStoreTest {
     }
 
     private static void until(Callable<Boolean> holds) {
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(holds);
+        await().pollInterval(Duration.ofMillis(2)).until(holds);
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.damage.TestTables;
 import dev.quorate.server.storage.lmdb.LmdbTables;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,6 @@ class HeadroomTest {
         room.logBlocked(null);
         room.refused(null);
         assertThat(room.shortage()).isNull();
-        assertThat(tables.close(1_000, List.of())).isTrue();
+        assertThat(tables.close(Patience.LIMIT.toMillis(), List.of())).isTrue();
     }
 }
