@@ -24,6 +24,7 @@ import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -262,10 +263,7 @@ class PeerGrpcTransportTest {
 
     @Test
     void theReasonOfARefusedConnectionHasTheAddress() throws Exception {
-        int free;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
+        int free = FreePorts.next();
         begin(free);
 
         await().until(() -> onLoop(() -> transport.unreachableBecause(N2))
@@ -313,7 +311,7 @@ class PeerGrpcTransportTest {
         awaitReachable();
         long again = onLoop(() -> transport.send(N2, 3, REQUEST, TIMEOUT));
         onLoop(() -> {
-            transport.meet(addresses("127.0.0.1:1"));
+            transport.meet(addresses("127.0.0.1:" + FreePorts.next()));
             return true;
         });
         assertThat(onLoop(() -> transport.send(N2, 4, REQUEST, TIMEOUT)))

@@ -13,6 +13,7 @@ import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** How a node finds its peers, whatever their addresses are. */
 class PeerRouteTest {
     /** Nothing listens there: the connection is refused at once. */
-    private static final String CLOSED = "127.0.0.1:1";
+    private static final String CLOSED = "127.0.0.1:" + FreePorts.next();
 
     private static final PeerProof.Location THERE =
             new PeerProof.Location("a disk", new NodeAddresses("c:1", "c:2", "c:3"));
@@ -95,8 +96,7 @@ class PeerRouteTest {
     void allAddressesAreTriedAndAllReasonsReported() throws Exception {
         begin(peer(false, CLOSED, "10.0.0.256:1"), List.of());
         await().until(() -> onLoop(() -> transport.unreachableBecause(N2))
-                .matches(
-                        "127.0.0.1:1 refused the connection.*; the address '10.0.0.256:1' is not a" + " valid IPv4.*"));
+                .matches(CLOSED + " refused the connection.*; the address '10.0.0.256:1' is not a valid IPv4.*"));
         onLoop(() -> {
             transport.meet(peer(false, CLOSED, "10.0.0.256:1", open));
             return true;
@@ -138,8 +138,13 @@ class PeerRouteTest {
 
     @Test
     void aWebProxyIsNotUsedBetweenNodes() throws Exception {
-        Map<String, String> proxy =
-                Map.of("https.proxyHost", "127.0.0.1", "https.proxyPort", "1", "http.nonProxyHosts", "none");
+        Map<String, String> proxy = Map.of(
+                "https.proxyHost",
+                "127.0.0.1",
+                "https.proxyPort",
+                String.valueOf(FreePorts.next()),
+                "http.nonProxyHosts",
+                "none");
         proxy.forEach(System::setProperty);
         try {
             begin(peer(false, open), List.of());
