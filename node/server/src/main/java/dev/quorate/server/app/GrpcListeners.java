@@ -27,6 +27,7 @@ import io.grpc.protobuf.services.ChannelzService;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -123,12 +124,17 @@ final class GrpcListeners {
     }
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {
+        return peers(messageBytes, services, Duration.ofSeconds(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS));
+    }
+
+    /** @param keepAlive without a frame before the listener sends a ping, and again before it gives up on the answer */
+    Server peers(int messageBytes, List<BindableService> services, Duration keepAlive) throws IOException {
         NettyServerBuilder builder = listener(Port.PEER, settings.listen().peer(), messageBytes)
                 .channelFactory(peerPort.listenerOf(context.loop()))
                 .maxConcurrentCallsPerConnection(PEER_CALLS)
                 // A host without power closes no connection, and the answers for it would take memory from other peers.
-                .keepAliveTime(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(keepAlive.toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(keepAlive.toMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
         guard.accept(Port.PEER, builder);
         UnreadableRequests unreadable = new UnreadableRequests(messageBytes);

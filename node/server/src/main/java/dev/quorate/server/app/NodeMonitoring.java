@@ -25,6 +25,7 @@ import dev.quorate.server.metrics.PrometheusText;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.BindableService;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,8 @@ final class NodeMonitoring {
             ServerContext context,
             NodeMetrics metrics,
             NodeCore core,
-            Supplier<List<NodeEntry>> members) {
+            Supplier<List<NodeEntry>> members,
+            Duration reportPatience) {
         this.context = context;
         this.meter = new LoadMeter(metrics, context.loop(), context.clock());
         this.fitness = core.shard().monitor();
@@ -78,9 +80,10 @@ final class NodeMonitoring {
                 .mapToObj(loop -> new LargeGroups(core.shards().get(loop).replica(), metrics.ofLoop(loop)))
                 .toList();
         NodeReport report = new NodeReport(cluster.node(), core, metrics, meter);
-        this.poll = new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
-        this.pollOfStart =
-                new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
+        this.poll = new ClusterPoll(
+                cluster.node(), cluster.clusterName(), core, members, report, context.clock(), ClusterPoll.PATIENCE);
+        this.pollOfStart = new ClusterPoll(
+                cluster.node(), cluster.clusterName(), core, members, report, context.clock(), reportPatience);
         this.metricsText = new PrometheusText(metrics, context.loop());
     }
 

@@ -133,6 +133,11 @@ public final class NodeProcess implements AutoCloseable {
     static NodeProcess start(
             NodeSettings settings, LifecycleConfig lifecycle, FatalErrors fatal, Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
+        return start(settings, NodeTiming.DEFAULTS.with(lifecycle), fatal, named);
+    }
+
+    static NodeProcess start(NodeSettings settings, NodeTiming timing, FatalErrors fatal, Consumer<NodeId> named)
+            throws IOException, IdentityException, InterruptedException {
         LmdbStorage.loadLibrary(settings.storage().directory());
         Path directory = settings.storage().directory();
         NettyEventLoop loop = new NettyEventLoop(
@@ -142,11 +147,11 @@ public final class NodeProcess implements AutoCloseable {
         try {
             FormerData.complete(directory);
             FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
-            return new NodeProcess(settings, lifecycle, loop, fatal, named);
+            return new NodeProcess(settings, timing, loop, fatal, named);
         } catch (FormerMember former) {
             loop.stop();
             FormerData.moveAside(settings.storage().directory(), former.node, former.status);
-            return start(settings, lifecycle, fatal, named);
+            return start(settings, timing, fatal, named);
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             loop.stop();
             throw failed;
@@ -167,16 +172,12 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private NodeProcess(
-            NodeSettings given,
-            LifecycleConfig lifecycle,
-            NettyEventLoop loop,
-            FatalErrors fatal,
-            Consumer<NodeId> named)
+            NodeSettings given, NodeTiming timing, NettyEventLoop loop, FatalErrors fatal, Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
         this.loop = loop;
         LoopMetrics metrics = new LoopMetrics();
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
-        this.security = TransportSecurity.open(given, loop, metrics);
+        this.security = TransportSecurity.open(given, timing.certificates(), loop, metrics);
         this.access = new NodeAccess(given, security, loop, metrics);
         this.storage = LmdbStorage.open(given.storage(), DiskFaults.of(System.getenv()), loop, metrics, fatal);
         Deque<Runnable> undo = new ArrayDeque<>();
@@ -206,10 +207,11 @@ public final class NodeProcess implements AutoCloseable {
             this.adapters = LoopAdapters.ofAll(settings, cluster, identity, loop, ofAllLoops, storage, security, fatal);
             adapters.forEach(each -> undo.push(() -> each.context.loop().execute(each::close)));
             ServerContext context = adapters.get(0).context;
-            this.core = onLoop(() -> newCore(cluster, lifecycle));
+            this.core = onLoop(() -> newCore(cluster, timing.lifecycle()));
             AddressBook addressBook = new AddressBook(
                     settings, self, identity.nodeUuid(), core.whole().ring());
-            this.monitoring = new NodeMonitoring(cluster, context, ofAllLoops, core, addressBook::nodes);
+            this.monitoring =
+                    new NodeMonitoring(cluster, context, ofAllLoops, core, addressBook::nodes, timing.reportPatience());
             this.network = new PeerNetwork(self, adapters.get(0), addressBook, core);
             GrpcListeners listeners = new GrpcListeners(settings, context, access.guardOf(0, metrics));
             for (LoopAdapters each : adapters) {

@@ -19,29 +19,28 @@ final class ConnectionExpiry {
     /** Else a caller whose certificate is not renewed would connect ever more often. */
     private static final Duration SHORTEST_NOTICE = Duration.ofSeconds(1);
 
-    /** Timers do not notice that the clock was set, or that the machine was suspended. */
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
-
     private final Channel channel;
     private final AcceptedConnection connection;
     private final Instant end;
     private final InstantSource time;
+    private final Duration longestWait;
     private Instant due;
     private @Nullable Future<?> timer;
 
-    private ConnectionExpiry(Channel channel, AcceptedConnection connection, Instant end, InstantSource time) {
+    private ConnectionExpiry(Channel channel, AcceptedConnection connection, Instant end, CurrentTls tls) {
         this.channel = channel;
         this.connection = connection;
         this.end = end;
-        this.time = time;
+        this.time = tls.time()::earlier;
+        this.longestWait = tls.expiryInterval();
         long noticeMillis = Math.min(millisUntil(end) / 5, LONGEST_NOTICE.toMillis());
         this.due = noticeMillis < SHORTEST_NOTICE.toMillis()
                 ? end
                 : end.minusMillis(ThreadLocalRandom.current().nextLong(noticeMillis / 2, noticeMillis));
     }
 
-    static void watch(Channel channel, AcceptedConnection connection, Instant end, InstantSource time) {
-        ConnectionExpiry expiry = new ConnectionExpiry(channel, connection, end, time);
+    static void watch(Channel channel, AcceptedConnection connection, Instant end, CurrentTls tls) {
+        ConnectionExpiry expiry = new ConnectionExpiry(channel, connection, end, tls);
         expiry.schedule();
         var unused = channel.closeFuture().addListener(closed -> expiry.cancel());
     }
@@ -61,7 +60,7 @@ final class ConnectionExpiry {
 
     private void schedule() {
         timer = channel.eventLoop()
-                .schedule(this::look, Math.min(millisUntil(due), LONGEST_WAIT.toMillis()), TimeUnit.MILLISECONDS);
+                .schedule(this::look, Math.min(millisUntil(due), longestWait.toMillis()), TimeUnit.MILLISECONDS);
     }
 
     private void cancel() {

@@ -6,7 +6,6 @@ import dev.quorate.server.system.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -15,17 +14,18 @@ import org.slf4j.LoggerFactory;
 /** Keeps the node's certificate up to date: a thread of its own reloads changed files and renews. Files that do not fit leave the former ones in use. */
 final class CurrentTls {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentTls.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final CertificateFiles files;
+    private final CertificateClock clock;
     private final CertificateTime time;
     private final Thread watcher = Daemons.thread("tls-reload", this::watch);
     private volatile TlsContexts contexts;
     private volatile String problem = "";
 
-    CurrentTls(NodeSettings settings, InstantSource machine) throws IOException {
+    CurrentTls(NodeSettings settings, CertificateClock clock) throws IOException {
         this.files = new CertificateFiles(settings);
-        this.time = new CertificateTime(machine);
+        this.clock = clock;
+        this.time = new CertificateTime(clock.machine());
         this.contexts = new TlsContexts(files.load(time.instant()), List.of(), time);
     }
 
@@ -40,6 +40,10 @@ final class CurrentTls {
 
     CertificateTime time() {
         return time;
+    }
+
+    Duration expiryInterval() {
+        return clock.expiryInterval();
     }
 
     TlsContexts contexts() {
@@ -77,7 +81,7 @@ final class CurrentTls {
     private void watch() {
         try {
             while (true) {
-                Thread.sleep(INTERVAL.toMillis());
+                Thread.sleep(clock.reloadInterval().toMillis());
                 look();
             }
         } catch (InterruptedException stopped) {

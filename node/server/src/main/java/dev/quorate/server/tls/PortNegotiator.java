@@ -141,7 +141,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                 tls.time().checkAtEither(now -> {
                     Validity validity = contexts.validityOf(chain, port, now);
                     security.connections().identified(connection, contexts.callerOf(chain, port, now), validity, now);
-                    ConnectionExpiry.watch(channel, connection, validity.end(), tls.time()::earlier);
+                    ConnectionExpiry.watch(channel, connection, validity.end(), tls);
                 });
             } catch (CertificateException invalid) {
                 security.refused(connection, "the certificate " + invalid.getMessage());

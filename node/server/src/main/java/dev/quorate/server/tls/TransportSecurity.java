@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -84,8 +83,9 @@ public final class TransportSecurity implements AutoCloseable {
     }
 
     /** @throws IOException if the files of {@code tls} cannot be used */
-    public static TransportSecurity open(NodeSettings settings, EventLoop loop, Metrics metrics) throws IOException {
-        CurrentTls tls = settings.tls().isEmpty() ? null : new CurrentTls(settings, InstantSource.system());
+    public static TransportSecurity open(NodeSettings settings, CertificateClock clock, EventLoop loop, Metrics metrics)
+            throws IOException {
+        CurrentTls tls = settings.tls().isEmpty() ? null : new CurrentTls(settings, clock);
 
         return new TransportSecurity(tls, settings.insecure(), loop, metrics);
     }

@@ -352,7 +352,7 @@ class CurrentTlsTest {
     }
 
     private CurrentTls open(String tls) throws Exception {
-        return new CurrentTls(settings(tls), () -> now);
+        return new CurrentTls(settings(tls), new CertificateClock(() -> now, Duration.ZERO, Duration.ZERO));
     }
 
     private NodeSettings settings(String tls) throws Exception {

@@ -81,6 +81,7 @@ class TransportSecurityTest {
         Path file = write(
                 folder.resolve("kvnode.yaml"),
                 "join: {seeds: ['127.0.0.1:7401']}\ntls: {ca: ca.pem}\ninsecure: " + insecure + "\n");
-        return TransportSecurity.open(ConfigFile.read(file, Map.of(), warning -> {}), loop, new LoopMetrics());
+        return TransportSecurity.open(
+                ConfigFile.read(file, Map.of(), warning -> {}), CertificateClock.SYSTEM, loop, new LoopMetrics());
     }
 }

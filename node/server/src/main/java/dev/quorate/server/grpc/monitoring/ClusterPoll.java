@@ -31,7 +31,7 @@ public final class ClusterPoll {
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     /** Above the silence after which a peer counts as unreachable, so that a paused node shows as down at once. */
-    private static final Duration PATIENCE = Duration.ofMillis(900);
+    public static final Duration PATIENCE = Duration.ofMillis(900);
 
     /** Of a member's release, not of the ring. Earlier ones would log each request as malformed (rules.md U1). */
     private static final int REPORTING_LEVEL = 5;
@@ -42,6 +42,7 @@ public final class ClusterPoll {
     private final Supplier<List<NodeEntry>> members;
     private final NodeReport own;
     private final Clock clock;
+    private final Duration patience;
     private @Nullable CompletableFuture<GetLoadResponse> last;
     private @Nullable CompletableFuture<String> lastJson;
     private long begunNanos;
@@ -52,13 +53,15 @@ public final class ClusterPoll {
             NodeCore core,
             Supplier<List<NodeEntry>> members,
             NodeReport own,
-            Clock clock) {
+            Clock clock,
+            Duration patience) {
         this.self = self;
         this.clusterName = clusterName;
         this.core = core;
         this.members = members;
         this.own = own;
         this.clock = clock;
+        this.patience = patience;
     }
 
     /** For the poll of another node. */
@@ -107,7 +110,7 @@ public final class ClusterPoll {
                 peers.call(
                         id,
                         PeerRequest.AskLoad.INSTANCE,
-                        PATIENCE,
+                        patience,
                         reply -> {
                             NodeLoad load = decoded(reply);
                             if (load != null) {
