@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -624,18 +624,19 @@ class AccessTest {
                         .setNumber(3)
                         .build()));
 
-        await().untilAsserted(() -> assertThat(Files.readAllLines(audit).stream()
-                        .filter(line -> line.contains("audited"))
-                        .map(line -> line.replaceAll("\"time\":\"20[^\"]*Z\",|:[0-9]{4,5}(?=\")", "")
-                                .replace('"', '\'')))
-                .containsExactly(
-                        "{'node':'n1','event':'call','certificate':'admin alice','address':'127.0.0.1','method':"
-                                + "'quorate.admin.v1.UserService/CreateUser','request':{'user':{'name':'audited','rights':"
-                                + "[{'bucket':'carts','prefix':'eu-','write':true}],'tokens':[{'sha256':'(hidden)'}]}},"
-                                + "'result':'OK'}",
-                        "{'node':'n1','event':'call','user':'root','address':'127.0.0.1','method':"
-                                + "'quorate.admin.v1.UserService/RevokeToken','request':{'name':'audited','number':3},"
-                                + "'result':'CHANGE_REFUSED'}"));
+        awaitNodes()
+                .untilAsserted(() -> assertThat(Files.readAllLines(audit).stream()
+                                .filter(line -> line.contains("audited"))
+                                .map(line -> line.replaceAll("\"time\":\"20[^\"]*Z\",|:[0-9]{4,5}(?=\")", "")
+                                        .replace('"', '\'')))
+                        .containsExactly(
+                                "{'node':'n1','event':'call','certificate':'admin alice','address':'127.0.0.1','method':"
+                                        + "'quorate.admin.v1.UserService/CreateUser','request':{'user':{'name':'audited','rights':"
+                                        + "[{'bucket':'carts','prefix':'eu-','write':true}],'tokens':[{'sha256':'(hidden)'}]}},"
+                                        + "'result':'OK'}",
+                                "{'node':'n1','event':'call','user':'root','address':'127.0.0.1','method':"
+                                        + "'quorate.admin.v1.UserService/RevokeToken','request':{'name':'audited','number':3},"
+                                        + "'result':'CHANGE_REFUSED'}"));
         assertThat(Files.readString(audit))
                 .contains("\"refused call\"", UNKNOWN)
                 .doesNotContain("ListUsers\",\"request");

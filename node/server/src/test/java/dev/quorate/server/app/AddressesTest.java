@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
@@ -58,13 +58,13 @@ class AddressesTest {
         entries.add(entry(6, "kv_4.invalid:1", "kv_4.invalid:2", "kv_4.invalid:3"));
         RingState ring = RingState.genesis(entries, 3, 4);
 
-        try (LocalNodes nodes = LocalNodes.start(folder, 0, "")) {
+        try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 2, "")) {
             for (int node = 1; node <= 2; node++) {
                 Path data = Files.createDirectories(folder.resolve("n" + node + "/data"));
                 JoinedFile.SETTINGS.write(data, clusterSettings(node, ring).encode());
-                nodes.startWith(node, joining(entries.get(node - 1), entries.get(2 - node)));
             }
-            await().until(() -> cluster(nodes, 1, 2).getReachable());
+            nodes.startAll(node -> joining(entries.get(node - 1), entries.get(2 - node)));
+            awaitNodes().until(() -> cluster(nodes, 1, 2).getReachable());
             String[] reasons = {
                 "'10.0.0.256:7401' is not a valid IPv4 address",
                 "'kv 4:7401' has a host name with characters other than",
@@ -120,7 +120,7 @@ class AddressesTest {
         nodes.stop(moving);
         nodes.startWith(moving, yaml);
         for (int other : others) {
-            await("n" + other + " finds n" + moving).until(() -> {
+            awaitNodes("n" + other + " finds n" + moving).until(() -> {
                 dev.quorate.proto.admin.v1.Member member = cluster(nodes, other, moving);
                 return member.getReachable() && member.getPeerAddress().equals("127.0.0.1:" + ports.get(1));
             });
@@ -136,7 +136,7 @@ class AddressesTest {
                 .setKey(key)
                 .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
                 .build();
-        await("all owners answer")
+        awaitNodes("all owners answer")
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> {
                     nodes.kv(others[0])
@@ -151,7 +151,7 @@ class AddressesTest {
 
     private static Topology topology(LocalNodes nodes, int asked) {
         return TopologyServiceGrpc.newBlockingStub(
-                        nodes.channel(nodes.node(asked).clientAddress()))
+                        nodes.shared(nodes.node(asked).clientAddress()))
                 .getTopology(GetTopologyRequest.getDefaultInstance())
                 .getTopology();
     }
@@ -188,7 +188,7 @@ class AddressesTest {
         return "join: {seeds: ['" + seed.peerAddress() + "'], token: " + TOKEN + "}\nlisten: {client: '"
                 + self.clientAddress() + "', peer: '" + self.peerAddress() + "', admin: '" + self.adminAddress()
                 + "'}\n"
-                + "storage: {dir: data, logSegment: 8MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent:"
+                + "storage: {dir: data, logSegment: 4MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent:"
                 + " 0}\n";
     }
 

@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Timestamp;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
@@ -84,7 +84,7 @@ final class AutoscaleServiceTest {
         assertThat(cluster().getPlan(GetPlanRequest.getDefaultInstance()).getChangesList())
                 .hasSize(1);
         nodes.stop(2);
-        await().untilAsserted(() -> {
+        awaitNodes().untilAsserted(() -> {
             GetPlanResponse plan = cluster().getPlan(GetPlanRequest.getDefaultInstance());
             assertThat(plan.getPlanId()).isEmpty();
             assertThat(plan.getWarningsList()).singleElement().asString().contains("are down", "n2");

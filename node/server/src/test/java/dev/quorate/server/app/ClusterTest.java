@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
@@ -30,7 +30,6 @@ import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,15 +41,9 @@ class ClusterTest {
     @Test
     void threeNodesServeWithOneOfThemGone() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "")) {
-            awaitReachable(nodes, 1, 3);
-            awaitReachable(nodes, 2, 3);
-            awaitReachable(nodes, 3, 3);
-
-            // Nodes that begin empty answer no reads before they have compared themselves with each other.
-            for (int reader = 1; reader <= 3; reader++) {
-                KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(reader);
-                await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                        .until(() -> kv.get(get("k")).getSiblingsCount() == 0);
+            for (int node = 1; node <= 3; node++) {
+                assertThat(reachable(nodes, node)).isEqualTo(3);
+                assertThat(nodes.kv(node).get(get("k")).getSiblingsList()).isEmpty();
             }
 
             PutResponse put = nodes.kv(1).put(put("k", "v1"));
@@ -59,20 +52,20 @@ class ClusterTest {
                 assertThat(value(nodes.kv(reader).get(get("k")))).isEqualTo("v1");
             }
 
-            await("everybody hears of everybody")
+            awaitNodes("everybody hears of everybody")
                     .until(() -> member(nodes, 1, "n3").hasHeartbeatAge()
                             && member(nodes, 3, "n1").hasHeartbeatAge());
             assertThat(member(nodes, 1, "n3").getVerdict()).isEqualTo(MemberVerdict.MEMBER_VERDICT_ALIVE);
             assertThat(member(nodes, 1, "n3").getStartNo()).isEqualTo(1);
 
             // A node that has not completed its exchange with n3 yet could not answer a read without it.
-            await("nobody is recovering")
+            awaitNodes("nobody is recovering")
                     .until(() -> recovering(nodes, 1) + recovering(nodes, 2) + recovering(nodes, 3) == 0);
             nodes.stop(3);
             assertThat(member(nodes, 1, "n3").getVerdict()).isEqualTo(MemberVerdict.MEMBER_VERDICT_SHUTDOWN);
 
             // The orderly stop closes the stream, so the others know it before the next request.
-            await().until(() -> reachable(nodes, 1) == 2 && reachable(nodes, 2) == 2);
+            awaitNodes().until(() -> reachable(nodes, 1) == 2 && reachable(nodes, 2) == 2);
             PutResponse without = nodes.kv(2)
                     .put(put("k", "v2").toBuilder()
                             .setContext(nodes.kv(1).get(get("k")).getContext())
@@ -84,11 +77,12 @@ class ClusterTest {
             nodes.startNode(3);
             awaitReachable(nodes, 1, 3);
             awaitReachable(nodes, 3, 3);
+            nodes.awaitReady();
             GetRequest all = get("k").toBuilder()
                     .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
                     .build();
             assertThat(value(nodes.kv(3).get(all))).isEqualTo("v2");
-            await("read repair reaches the node that was away")
+            awaitNodes("read repair reaches the node that was away")
                     .until(() -> inspect(nodes, 1, "k").getReplicasList().stream()
                             .noneMatch(InspectKeyResponse.Replica::getBehind));
             assertThat(nodes.fatal).isEmpty();
@@ -104,14 +98,14 @@ class ClusterTest {
                 nodes.stop(3);
                 nodes.startNode(3);
             }
-            await("the others know the third start")
+            awaitNodes("the others know the third start")
                     .until(() -> member(nodes, 1, "n3").getStartNo() == 3
                             && member(nodes, 2, "n3").getStartNo() == 3);
             nodes.stop(3);
             Files.write(identity, image);
             nodes.startNode(3);
 
-            await("the fourth, and not the second again")
+            awaitNodes("the fourth, and not the second again")
                     .until(() -> member(nodes, 1, "n3").getStartNo() == 4
                             && member(nodes, 1, "n3").getVerdict() == MemberVerdict.MEMBER_VERDICT_ALIVE);
             assertThat(Files.readString(identity)).contains("startNo 0000000004\n");
@@ -127,7 +121,7 @@ class ClusterTest {
             awaitReachable(nodes, 1, 3);
             nodes.stop(2);
             nodes.stop(3);
-            await().until(() -> reachable(nodes, 1) == 1);
+            awaitNodes().until(() -> reachable(nodes, 1) == 1);
 
             StatusRuntimeException refused = catchThrowableOfType(
                     StatusRuntimeException.class, () -> nodes.kv(1).put(put("k", "v")));
@@ -152,10 +146,7 @@ class ClusterTest {
     @Test
     void aNodeThatOwnsNoReplicaForwards() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 4, "")) {
-            for (int node = 1; node <= 4; node++) {
-                awaitReachable(nodes, node, 4);
-            }
-            await().until(() -> IntStream.rangeClosed(1, 4).allMatch(node -> recovering(nodes, node) == 0));
+
             KvServiceGrpc.KvServiceBlockingStub through = nodes.kv(4);
             int elsewhere = 0;
             for (int i = 0; i < 50; i++) {
@@ -184,14 +175,15 @@ class ClusterTest {
             String otherSeed = "ffffffffffffffffffffffffffffffff";
             nodes.startWith(2, nodes.yaml(2, "6c3f8a52-0000-4000-8000-00000000c0de", otherSeed));
 
-            await().until(() -> member(nodes, 1, "n2").getUnreachableBecause().contains("CLUSTER_MISMATCH"));
+            awaitNodes()
+                    .until(() -> member(nodes, 1, "n2").getUnreachableBecause().contains("CLUSTER_MISMATCH"));
             assertThat(member(nodes, 1, "n2").getUnreachableBecause()).contains("hashSeed");
             assertThat(member(nodes, 2, "n1").getReachable()).isFalse();
         }
     }
 
     private static void awaitReachable(LocalNodes nodes, int node, int members) {
-        await("n" + node + " reaches all " + members).until(() -> reachable(nodes, node) == members);
+        awaitNodes("n" + node + " reaches all " + members).until(() -> reachable(nodes, node) == members);
     }
 
     private static long reachable(LocalNodes nodes, int node) {

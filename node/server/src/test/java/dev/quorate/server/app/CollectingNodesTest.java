@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.node.LifecycleConfig;
@@ -10,7 +10,6 @@ import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.CompactNodeRequest;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
-import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.PauseTransfersRequest;
@@ -62,11 +61,11 @@ class CollectingNodesTest {
 
     @Test
     void tombstonesOfLevel1GoAfterTheUpgradeAndACopyFromBeforeIsRefused() throws Exception {
-        nodes = LocalNodes.start(folder, 3, "", QUICK);
+        nodes = LocalNodes.start(folder, 3, "", LocalNodes.TIMING.with(QUICK));
         for (int key = 0; key < KEYS; key++) {
             PutRequest put =
                     PutRequest.newBuilder().setKey(key(key)).setOptions(ALL).build();
-            await().ignoreExceptions().until(() -> nodes.kv(1).put(put) != null);
+            awaitNodes().ignoreExceptions().until(() -> nodes.kv(1).put(put) != null);
         }
         Path data = folder.resolve("n3/data");
         Path copy = folder.resolve("copy");
@@ -77,10 +76,12 @@ class CollectingNodesTest {
             nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(key)).build());
         }
 
-        await().ignoreExceptions()
+        awaitNodes()
+                .ignoreExceptions()
                 .until(() -> cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance()) != null);
-        await().until(() ->
-                metric(1, "tombstones_collected_total") >= KEYS && metric(2, "tombstones_collected_total") >= KEYS);
+        awaitNodes()
+                .until(() -> metric(1, "tombstones_collected_total") >= KEYS
+                        && metric(2, "tombstones_collected_total") >= KEYS);
 
         nodes.stop(3);
         Files.move(data, folder.resolve("current"));
@@ -93,14 +94,15 @@ class CollectingNodesTest {
         nodes.startNode(3);
         GetRequest.Builder get = GetRequest.newBuilder().setKey(key(0));
         get.getOptionsBuilder().setR(3);
-        await().ignoreExceptions()
+        awaitNodes()
+                .ignoreExceptions()
                 .untilAsserted(() -> assertThat(nodes.kv(3).get(get.build()).getSiblingsList())
                         .isEmpty());
     }
 
     @Test
     void expiredValuesLeaveTheDiskOnceTheyAreCollected() throws Exception {
-        nodes = LocalNodes.start(folder, 1, "", QUICK);
+        nodes = LocalNodes.start(folder, 1, "", LocalNodes.TIMING.with(QUICK));
         assertThatThrownBy(this::compact).hasMessageContainingAll("needs level 7", "kvctl cluster upgrade");
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance());
@@ -111,27 +113,29 @@ class CollectingNodesTest {
             put.getOptionsBuilder().getExpireAfterBuilder().setSeconds(1);
             nodes.kv(1).put(put.build());
         }
-        await().untilAsserted(() -> assertThat(compact().getWaitingList())
-                .singleElement()
-                .satisfies(waiting -> {
-                    assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
-                    assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
-                    assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
-                }));
+        awaitNodes()
+                .untilAsserted(() -> assertThat(compact().getWaitingList())
+                        .singleElement()
+                        .satisfies(waiting -> {
+                            assertThat(waiting.getCause()).isEqualTo(WaitCause.WAIT_CAUSE_COLLECTION);
+                            assertThat(waiting.getBytes()).isGreaterThan((long) KEYS * value.length);
+                            assertThat(waiting.getHeldUpBy()).isEqualTo("the cluster is paused");
+                        }));
         File runs = folder.resolve("n1/data/lmdb/runs").toFile();
         assertThat(runs).isNotEmptyDirectory();
 
         cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
-        await().until(() -> metric(1, "tombstones_collected_total") >= KEYS);
+        awaitNodes().until(() -> metric(1, "tombstones_collected_total") >= KEYS);
         assertThat(compact().getWaitingList()).isEmpty();
-        await().untilAsserted(() -> assertThat(runs).isEmptyDirectory());
+        awaitNodes().untilAsserted(() -> assertThat(runs).isEmptyDirectory());
     }
 
     private CompactNodeResponse compact() {
         NodeServiceGrpc.NodeServiceBlockingStub node = NodeServiceGrpc.newBlockingStub(nodes.admin(1));
         CompactNodeResponse begun = node.compactNode(CompactNodeRequest.getDefaultInstance());
-        await().until(() ->
-                !node.getNodeStatus(GetNodeStatusRequest.getDefaultInstance()).hasCompaction());
+        awaitNodes()
+                .until(() -> !node.getNodeStatus(GetNodeStatusRequest.getDefaultInstance())
+                        .hasCompaction());
         return begun;
     }
 
@@ -145,19 +149,19 @@ class CollectingNodesTest {
                 QUICK.floorDelay(),
                 QUICK.floorDelay(),
                 QUICK.grace());
-        nodes = LocalNodes.start(folder, 1, "", restlessFloor);
+        nodes = LocalNodes.start(folder, 1, "", LocalNodes.TIMING.with(restlessFloor));
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance());
         long paused =
                 cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion();
         nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(0)).build());
 
-        await().until(() -> metric(1, "tombstones_waiting_seconds") >= 3);
+        awaitNodes().until(() -> metric(1, "tombstones_waiting_seconds") >= 3);
         assertThat(cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion())
                 .isEqualTo(paused);
 
         cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
-        await().until(() -> metric(1, "tombstones_collected_total") == 1);
+        awaitNodes().until(() -> metric(1, "tombstones_collected_total") == 1);
     }
 
     private ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {
@@ -165,13 +169,7 @@ class CollectingNodesTest {
     }
 
     private double metric(int node, String name) {
-        return NodeServiceGrpc.newBlockingStub(nodes.admin(node))
-                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
-                .getText()
-                .lines()
-                .filter(line -> line.startsWith("quorate_" + name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' ') + 1)))
-                .sum();
+        return nodes.metric(node, "quorate_" + name);
     }
 
     private static ByteString key(int number) {

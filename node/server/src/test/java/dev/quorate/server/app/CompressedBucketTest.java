@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
@@ -97,7 +97,8 @@ class CompressedBucketTest {
             GetRequest get =
                     GetRequest.newBuilder().setBucket("carts").setKey(key()).build();
             for (int node : List.of(1, 2)) {
-                await().ignoreExceptions()
+                awaitNodes()
+                        .ignoreExceptions()
                         .untilAsserted(
                                 () -> assertThat(texts(nodes.kv(node).get(get).getSiblingsList()))
                                         .containsExactly(value));
@@ -144,7 +145,7 @@ class CompressedBucketTest {
         }
     }
 
-    private static String onlyNode(LocalNodes nodes) throws IOException {
+    private static String onlyNode(LocalNodes nodes) {
         String yaml = nodes.yaml(1, "6c3f8a52-0000-4000-8000-00000000c0de", "000102030405060708090a0b0c0d0e0f");
         int buckets = yaml.indexOf("buckets:");
         return buckets < 0 ? yaml : yaml.substring(0, buckets);
@@ -179,7 +180,7 @@ class CompressedBucketTest {
 
     /** Nodes that begin answer no reads before they have compared themselves with each other. */
     private static void awaitValues(LocalNodes nodes, int node, String... values) {
-        await("values from n" + node)
+        awaitNodes("values from n" + node)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .untilAsserted(() -> assertThat(texts(nodes.kv(node)
                                 .get(GetRequest.newBuilder().setKey(key()).build())

@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
@@ -44,7 +44,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -57,7 +56,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -119,9 +117,8 @@ final class DamagedDirectory implements AutoCloseable {
                 count,
                 "joinToken: " + TOKEN + "\nbuckets:\n  - {name: default, id: 1, compression: {dictionary: '"
                         + dictionary + "'}}\n");
-        for (int number = 1; number <= count; number++) {
-            start(number);
-        }
+        nodes.startAll(this::foundingYaml);
+        connect(nodes.node(count));
         awaitRuns();
     }
 
@@ -134,13 +131,18 @@ final class DamagedDirectory implements AutoCloseable {
     }
 
     private static ConditionFactory soon() {
-        return await().pollInSameThread().pollInterval(Duration.ofMillis(20));
+        return awaitNodes().pollInSameThread();
     }
 
-    private void start(int number) throws Exception {
-        NodeProcess node = withSeeds
-                ? startWithSeeds()
-                : nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+    private String foundingYaml(int number) {
+        return nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, ");
+    }
+
+    private void start() throws Exception {
+        connect(withSeeds ? startWithSeeds() : nodes.startWith(count, foundingYaml(count)));
+    }
+
+    private void connect(NodeProcess node) {
         name = node.node().toString();
         peerAddress = node.peerAddress();
         adminAddress = node.adminAddress();
@@ -155,8 +157,7 @@ final class DamagedDirectory implements AutoCloseable {
         if (count > 1 || Files.exists(data)) {
             return nodes.startWith(count, yaml);
         }
-        FutureTask<NodeProcess> waiting = new FutureTask<>(() -> nodes.startWith(count, yaml));
-        new Thread(waiting).start();
+        Future<NodeProcess> waiting = nodes.begin(count, yaml);
         InitClusterRequest init = InitClusterRequest.newBuilder()
                 .setNodes(1)
                 .setReplicas(1)
@@ -380,21 +381,21 @@ final class DamagedDirectory implements AutoCloseable {
     private String startAsAdvised(FileKind kind) throws Exception {
         String message;
         try {
-            start(count);
+            start();
             return "";
         } catch (CorruptStorageException | IdentityException refused) {
             message = refused.getMessage();
         }
         if (message.contains("that copy is damaged: delete it")) {
             Files.delete(data.resolve("bucket-1.zdict"));
-            start(count);
+            start();
         } else if (message.contains(DamageAdvice.SALVAGE)) {
             new SalvageFile(data).create();
             if (count == 1 && kind == FileKind.LOG) {
                 assertThat(message).contains("Acknowledged writes");
                 sinceStop.forEach((key, values) -> values.forEach(value -> add(reported, key, value)));
             }
-            start(count);
+            start();
             assertThat(data.resolve(SalvageFile.NAME)).doesNotExist();
         } else {
             assertThat(message).contains(DamageAdvice.START_EMPTY);
@@ -409,7 +410,7 @@ final class DamagedDirectory implements AutoCloseable {
         if (count == 1) {
             model.keySet().forEach(this::reportAsAbsent);
         }
-        start(count);
+        start();
         awaitRuns();
     }
 

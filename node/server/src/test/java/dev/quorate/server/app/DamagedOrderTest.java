@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -62,7 +62,7 @@ class DamagedOrderTest {
     }
 
     private static ConditionFactory soon() {
-        return await().pollInSameThread().ignoreException(StatusRuntimeException.class);
+        return awaitNodes().pollInSameThread().ignoreException(StatusRuntimeException.class);
     }
 
     private static void createBucket(ManagedChannel admin) {

@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.ClearPlanRequest;
@@ -109,7 +109,7 @@ class ElasticTest {
                 .commitPlan(CommitPlanRequest.newBuilder()
                         .setPlanId(plan.getPlanId())
                         .build());
-        await("all has moved")
+        awaitNodes("all has moved")
                 .until(() -> cluster(nodes, number).getMoves() == 0
                         && cluster(nodes, number).getMembersList().stream()
                                 .noneMatch(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_DRAINING));
@@ -124,7 +124,7 @@ class ElasticTest {
             assertThat(joined.node()).hasToString("n4");
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("n4/data/joined"))))
                     .isEqualTo("rw-------");
-            await().until(() -> member(nodes, 1, "n4").getReachable() && reachesTheFounders(nodes, 4));
+            awaitNodes().until(() -> member(nodes, 1, "n4").getReachable() && reachesTheFounders(nodes, 4));
             assertThat(member(nodes, 1, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_JOINING);
             assertThat(member(nodes, 1, "n4").getSlots()).isZero();
             assertThat(topologyEpoch(nodes, 1)).isGreaterThan(before);
@@ -138,7 +138,7 @@ class ElasticTest {
             assertThat(plan.getFlowsList()).allMatch(flow -> flow.getTo().equals("n4"));
 
             commitAndAwait(nodes, 2);
-            await().until(() -> topologyEpoch(nodes, 4) >= topologyEpoch(nodes, 2));
+            awaitNodes().until(() -> topologyEpoch(nodes, 4) >= topologyEpoch(nodes, 2));
             assertThat(member(nodes, 4, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_NORMAL);
             assertThat(member(nodes, 4, "n4").getSlots()).isEqualTo(48);
             assertAllThere(nodes, 4);
@@ -147,7 +147,7 @@ class ElasticTest {
             nodes.stop(4);
             assertThat(nodes.startJoining(4, "another-token-than-theirs").node())
                     .hasToString("n4");
-            await().until(() -> reachesTheFounders(nodes, 4));
+            awaitNodes().until(() -> reachesTheFounders(nodes, 4));
             assertAllThere(nodes, 4);
 
             admin(nodes, 1)
@@ -156,7 +156,7 @@ class ElasticTest {
             commitAndAwait(nodes, 1);
             assertThat(member(nodes, 1, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_LEFT);
             assertAllThere(nodes, 1);
-            await("n4 sends its clients away")
+            awaitNodes("n4 sends its clients away")
                     .until(() -> code(() -> nodes.kv(4)
                                     .get(GetRequest.newBuilder().setKey(key(1)).build()))
                             == Status.Code.UNAVAILABLE);
@@ -165,8 +165,8 @@ class ElasticTest {
                     nodes.node(4).peerAddress(),
                     nodes.node(4).adminAddress())) {
                 for (String service : List.of("", KvServiceGrpc.SERVICE_NAME, ReplicaServiceGrpc.SERVICE_NAME)) {
-                    await("'" + service + "' at " + port + " is not served by a node that has left")
-                            .until(() -> HealthGrpc.newBlockingStub(nodes.channel(port))
+                    awaitNodes("'" + service + "' at " + port + " is not served by a node that has left")
+                            .until(() -> HealthGrpc.newBlockingStub(nodes.shared(port))
                                             .check(HealthCheckRequest.newBuilder()
                                                     .setService(service)
                                                     .build())
@@ -184,7 +184,7 @@ class ElasticTest {
 
     private static long topologyEpoch(LocalNodes nodes, int number) {
         return TopologyServiceGrpc.newBlockingStub(
-                        nodes.channel(nodes.node(number).clientAddress()))
+                        nodes.shared(nodes.node(number).clientAddress()))
                 .getTopology(GetTopologyRequest.getDefaultInstance())
                 .getTopology()
                 .getEpoch();
@@ -235,7 +235,7 @@ class ElasticTest {
             assertThat(heard.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS).getEpoch())
                     .as("a client that asks for nothing")
                     .isEqualTo(2);
-            await("gossiped").until(() -> member(nodes, 3, "n2").hasStaged());
+            awaitNodes("gossiped").until(() -> member(nodes, 3, "n2").hasStaged());
             String planId =
                     admin(nodes, 3).getPlan(GetPlanRequest.getDefaultInstance()).getPlanId();
             admin(nodes, 3)

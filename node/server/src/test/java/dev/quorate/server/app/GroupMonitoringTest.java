@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
@@ -133,7 +133,7 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
         assertThat(hot().getLargeGroups(0).getPrefix()).isEqualTo(utf8(neighbours.get(1)));
         assertThat(hot().getLargeGroups(0).getRecords()).isBetween(1100L, 1300L);
-        await().until(() -> nodes.metric(1, "quorate_largest_leaf_records") == 1703);
+        awaitNodes().until(() -> nodes.metric(1, "quorate_largest_leaf_records") == 1703);
     }
 
     @Test
@@ -150,11 +150,12 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
         assertThat(warnings())
                 .anyMatch(warning -> warning.matches("A partition key has over a million .*: kvctl key hot"));
-        await().untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
-                        .getLoad(GetLoadRequest.getDefaultInstance())
-                        .getProblemsList())
-                .anyMatch(problem -> problem.getText().startsWith("A partition key")
-                        && problem.getNext().equals("kvctl key hot")));
+        awaitNodes()
+                .untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
+                                .getLoad(GetLoadRequest.getDefaultInstance())
+                                .getProblemsList())
+                        .anyMatch(problem -> problem.getText().startsWith("A partition key")
+                                && problem.getNext().equals("kvctl key hot")));
     }
 
     @Test
@@ -166,11 +167,12 @@ class GroupMonitoringTest extends SingleNodeFixture {
                 .withCore(core ->
                         core.shard().replica().node().metrics().gauge("order_leaves_unlisted", "Leaves", () -> 1));
 
-        await().untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
-                        .getLoad(GetLoadRequest.getDefaultInstance())
-                        .getProblemsList())
-                .anyMatch(problem -> problem.getText().contains("answers no queries")
-                        && problem.getNext().equals("kvctl cluster status")));
+        awaitNodes()
+                .untilAsserted(() -> assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
+                                .getLoad(GetLoadRequest.getDefaultInstance())
+                                .getProblemsList())
+                        .anyMatch(problem -> problem.getText().contains("answers no queries")
+                                && problem.getNext().equals("kvctl cluster status")));
         assertThat(warnings())
                 .anyMatch(
                         warning -> warning.matches(".*answers no queries.* left to repair: 1\\. .*start the nodes.*"));

@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
@@ -63,7 +63,7 @@ class LargeAnswersTest {
                 GetRequest all = get(key).toBuilder()
                         .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
                         .build();
-                await().ignoreExceptions().until(() -> kv.get(all).getSiblingsCount() > 0);
+                awaitNodes().ignoreExceptions().until(() -> kv.get(all).getSiblingsCount() > 0);
             }
             for (int i = 0; i < IN_FLIGHT; i++) {
                 for (int node = 1; node <= 3; node++) {
@@ -84,8 +84,8 @@ class LargeAnswersTest {
             assertThat(failures).isSubsetOf(Set.of(Status.Code.RESOURCE_EXHAUSTED));
             for (int node = 1; node <= 3; node++) {
                 int number = node;
-                await().until(() -> nodes.metric(number, "quorate_admission_bytes") == 0);
-                await().until(() -> nodes.metric(number, "quorate_peer_answer_bytes") == 0);
+                awaitNodes().until(() -> nodes.metric(number, "quorate_admission_bytes") == 0);
+                awaitNodes().until(() -> nodes.metric(number, "quorate_peer_answer_bytes") == 0);
             }
             assertThat(nodes.fatal).isEmpty();
         }
@@ -118,7 +118,8 @@ class LargeAnswersTest {
                 untaken.forEach(call -> call.cancel("enough", null));
                 InspectServiceGrpc.InspectServiceBlockingStub other =
                         InspectServiceGrpc.newBlockingStub(nodes.admin(1));
-                await().ignoreExceptions()
+                awaitNodes()
+                        .ignoreExceptions()
                         .until(() -> other.inspectKey(INSPECT).getReplicas(0).getSiblingsCount() == SIBLINGS);
             } finally {
                 narrow.shutdownNow();
@@ -174,7 +175,8 @@ class LargeAnswersTest {
                 .setContext(context)
                 .build();
         // Where the disk is slow, the log asks for patience now and then.
-        return await().ignoreException(StatusRuntimeException.class)
+        return awaitNodes()
+                .ignoreException(StatusRuntimeException.class)
                 .until(() -> kv.put(put).getContext(), written -> true);
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
@@ -46,8 +46,9 @@ class MonitoringTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         nodes = LocalNodes.start(folder, 3, "metrics: {listen: '127.0.0.1:0'}\nlogging: {slow: 0s}\n");
-        await().until(() ->
-                load().getNodesList().stream().allMatch(node -> node.getState().equals("NORMAL")));
+        awaitNodes()
+                .until(() -> load().getNodesList().stream()
+                        .allMatch(node -> node.getState().equals("NORMAL")));
     }
 
     @AfterAll
@@ -71,7 +72,7 @@ class MonitoringTest {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), traceparent);
         try (CapturedLog log = new CapturedLog(SlowRequests.class)) {
-            await().until(() -> {
+            awaitNodes().until(() -> {
                 call.accept(nodes.kv(1).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
                 return !log.lines().isEmpty();
             });
@@ -82,7 +83,7 @@ class MonitoringTest {
     @Test
     @Order(1)
     void oneNodeShowsTheLoadOfAnother() {
-        await().untilAsserted(() -> {
+        awaitNodes().untilAsserted(() -> {
             nodes.kv(2).put(put("a", "1").build());
             GetLoadResponse load = load();
             assertThat(load.getNodes(1).getLoad().getWritesPerSecond()).isPositive();
@@ -167,7 +168,7 @@ class MonitoringTest {
     void aStoppedNodeIsShownWithItsHints() throws Exception {
         nodes.stop(3);
         nodes.kv(2).put(put("missed", "1").build());
-        await().untilAsserted(() -> {
+        awaitNodes().untilAsserted(() -> {
             GetLoadResponse.Node third = load().getNodes(2);
             assertThat(third.getState()).isIn("SHUTDOWN", "DOWN");
             assertThat(third.getNote()).matches(".*Other nodes hold [0-9]+ hints? for it\\.");

@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -46,23 +46,24 @@ class MultiCallsTest {
                 PutRequest put =
                         PutRequest.newBuilder().setKey(key(i)).setValue(value).build();
                 // Where the disk is slow, the log asks for patience now and then.
-                await().ignoreException(StatusRuntimeException.class)
+                awaitNodes()
+                        .ignoreException(StatusRuntimeException.class)
                         .until(() -> kv.put(put).hasReport());
             }
 
             ClientCall<MultiGetRequest, MultiGetResponse> idle = begin(nodes);
-            await().until(() -> nodes.metric(1, CALLS) > 1 << 20);
+            awaitNodes().until(() -> nodes.metric(1, CALLS) > 1 << 20);
             assertThatThrownBy(() -> readOne(kv))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("RESOURCE_EXHAUSTED");
-            await().until(() -> nodes.metric(1, CALLS) == 0);
+            awaitNodes().until(() -> nodes.metric(1, CALLS) == 0);
             readOne(kv);
             idle.cancel("done", null);
 
             ClientCall<MultiGetRequest, MultiGetResponse> cancelled = begin(nodes);
-            await().until(() -> nodes.metric(1, CALLS) > 1 << 20);
+            awaitNodes().until(() -> nodes.metric(1, CALLS) > 1 << 20);
             cancelled.cancel("no longer wanted", null);
-            await().until(() -> nodes.metric(1, CALLS) == 0);
+            awaitNodes().until(() -> nodes.metric(1, CALLS) == 0);
             assertThat(nodes.fatal).isEmpty();
         }
     }
@@ -89,7 +90,7 @@ class MultiCallsTest {
             }
             // What the connection itself takes in, and then what nobody takes: how many of a batch are refused because
             // the others fill the bound for a moment is up to the scheduler.
-            await().until(() -> {
+            awaitNodes().until(() -> {
                 stream.sendMessage(batch.build());
                 return nodes.metric(1, OPERATIONS) >= 1 << 20;
             });
@@ -97,7 +98,7 @@ class MultiCallsTest {
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("RESOURCE_EXHAUSTED");
             stream.cancel("no longer wanted", null);
-            await().until(() -> nodes.metric(1, OPERATIONS) == 0);
+            awaitNodes().until(() -> nodes.metric(1, OPERATIONS) == 0);
             assertThat(kv.get(get).getSiblingsCount()).isEqualTo(1);
             assertThat(nodes.fatal).isEmpty();
         }

@@ -1,11 +1,11 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.detail;
 import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static dev.quorate.server.app.SingleNodeFixture.reason;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.rpc.RetryInfo;
@@ -48,8 +48,9 @@ class OverloadTest {
             Set<String> stored = acknowledged(clients, "storm", STORM);
 
             assertThat(stored.size()).isBetween(TAKEN_AT_ONCE, STORM - 1);
-            await().until(() -> nodes.metric(1, "quorate_admission_bytes") == 0
-                    && nodes.metric(1, "quorate_load_share_served_percent") == 100);
+            awaitNodes()
+                    .until(() -> nodes.metric(1, "quorate_admission_bytes") == 0
+                            && nodes.metric(1, "quorate_load_share_served_percent") == 100);
             for (int number = 0; number < STORM; number++) {
                 String key = "storm" + number;
                 assertThat(nodes.kv(1).get(get(key)).getSiblingsCount())

@@ -1,10 +1,10 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.reason;
 import static dev.quorate.server.app.SingleNodeFixture.refusal;
 import static dev.quorate.server.app.SingleNodeFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -54,7 +54,7 @@ class QueryCallTest {
                         .build());
         for (String key : List.of("chat7/1", "chat7/2", "chat7/3", "chat7/4", "chat8/1")) {
             // Another event loop may learn of the bucket a moment later.
-            await().ignoreExceptions().untilAsserted(() -> put(key, "text of " + key));
+            awaitNodes().ignoreExceptions().untilAsserted(() -> put(key, "text of " + key));
         }
     }
 
@@ -113,7 +113,8 @@ class QueryCallTest {
         double served = nodes.metric(1, SERVED);
 
         // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
-        QueryResponse page = await().pollInterval(Duration.ofMillis(1))
+        QueryResponse page = awaitNodes()
+                .pollInterval(Duration.ofMillis(1))
                 .until(() -> kv().query(request), any -> nodes.metric(1, SERVED) > served);
         double passedOn = nodes.metric(1, PASSED_ON);
 

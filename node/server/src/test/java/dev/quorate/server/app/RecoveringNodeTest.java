@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
@@ -47,7 +47,7 @@ class RecoveringNodeTest {
             nodes.stop(2);
 
             nodes.startNode(3);
-            await("n3 knows whom it waits for")
+            awaitNodes("n3 knows whom it waits for")
                     .until(() ->
                             status(nodes, 3).getRecovery().getWaitsForList().equals(List.of("n2")));
             GetNodeStatusResponse status = status(nodes, 3);
@@ -68,7 +68,7 @@ class RecoveringNodeTest {
             assertThat(status(nodes, 3).hasRecovery()).isFalse();
             nodes.stop(2);
             GetRequest get = GetRequest.newBuilder().setKey(key("k" + KEYS / 2)).build();
-            await("the next node may fail: n1 and n3 answer strict reads")
+            awaitNodes("the next node may fail: n1 and n3 answer strict reads")
                     .ignoreExceptions()
                     .until(() -> nodes.kv(1).get(get).getSiblingsCount() == 1);
             assertThat(nodes.fatal).isEmpty();
@@ -96,13 +96,14 @@ class RecoveringNodeTest {
             recover.setConfirmation(second.recoverCluster(recover.build()).getConfirmationNeeded());
             second.recoverCluster(recover.build());
 
-            await("n1 has no problem")
+            awaitNodes("n1 has no problem")
                     .until(() -> status(nodes, 1).getVotingProblem().isEmpty());
         }
     }
 
     private static void awaitReady(LocalNodes nodes, int node) {
-        await("n" + node + " is ready").until(() -> health(nodes, node, NodeHealth.READY) == ServingStatus.SERVING);
+        awaitNodes("n" + node + " is ready")
+                .until(() -> health(nodes, node, NodeHealth.READY) == ServingStatus.SERVING);
         assertThat(status(nodes, node).getState()).isEqualTo("READY");
     }
 

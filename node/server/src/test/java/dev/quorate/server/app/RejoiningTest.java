@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.CommitPlanRequest;
@@ -35,7 +35,8 @@ class RejoiningTest {
     void admitAndDrop() throws Exception {
         nodes = LocalNodes.start(folder, 1, "joinToken: " + TOKEN + "\n");
         var cluster = ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
-        await().ignoreExceptions()
+        awaitNodes()
+                .ignoreExceptions()
                 .until(() -> cluster.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()) != null);
         founderYaml = nodes.yaml(1);
         yaml = nodes.joiningYaml(2, TOKEN);
@@ -47,10 +48,11 @@ class RejoiningTest {
                 .build());
         String plan = cluster.getPlan(GetPlanRequest.getDefaultInstance()).getPlanId();
         cluster.commitPlan(CommitPlanRequest.newBuilder().setPlanId(plan).build());
-        await().until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
-                        .getMembers(1)
-                        .getStatus()
-                == MemberStatus.MEMBER_STATUS_LEFT);
+        awaitNodes()
+                .until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
+                                .getMembers(1)
+                                .getStatus()
+                        == MemberStatus.MEMBER_STATUS_LEFT);
     }
 
     @AfterEach
@@ -72,8 +74,10 @@ class RejoiningTest {
     void aNodeThatTheRingHasForgottenJoinsAsANewOne() throws Exception {
         nodes.node(1).withCore(core -> core.whole().topology().forgetLeftNodesAfter(Duration.ofMillis(240)));
         var cluster = ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
-        await().until(() ->
-                cluster.getCluster(GetClusterRequest.getDefaultInstance()).getMembersCount() == 1);
+        awaitNodes()
+                .until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
+                                .getMembersCount()
+                        == 1);
 
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n3");
         assertThat(folder.resolve("n2/data/left-n2")).isDirectory();
@@ -86,7 +90,7 @@ class RejoiningTest {
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n2");
         nodes.startWith(1, founderYaml);
 
-        await().until(() -> !nodes.fatal.isEmpty());
+        awaitNodes().until(() -> !nodes.fatal.isEmpty());
         assertThat(nodes.fatal.peek()).contains("n2 is no longer a member", "joins as a new one");
         nodes.stop(2);
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n3");

@@ -176,7 +176,7 @@ class RestartTest {
                     .pipeline(recorder);
             requests.onNext(batch.build());
             requests.onCompleted();
-            assertThat(recorder.awaitCompletion(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(recorder.awaitCompletion((int) Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
             int served = 0;

@@ -1,11 +1,11 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static dev.quorate.server.app.SingleNodeFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
@@ -174,7 +174,8 @@ class SeveralLoopsTest {
     }
 
     private static void awaitStreams(LocalNodes nodes, int ofFirst, int ofSecond) {
-        await().ignoreExceptions()
+        awaitNodes()
+                .ignoreExceptions()
                 .until(() -> nodes.metric(1, "quorate_peer_links_established_total") >= ofFirst
                         && nodes.metric(2, "quorate_peer_links_established_total") >= ofSecond
                         && nodes.metric(1, "quorate_recovering_slots") + nodes.metric(2, "quorate_recovering_slots")

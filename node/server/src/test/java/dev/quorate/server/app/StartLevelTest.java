@@ -1,7 +1,7 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,9 +17,7 @@ class StartLevelTest {
             assertThat(nodes.metric(1, "quorate_ring_levels_behind")).isPositive();
             nodes.stop(1);
             nodes.stop(2);
-            for (int number = 1; number <= 2; number++) {
-                nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
-            }
+            nodes.startAll(number -> nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
             awaitRuns(nodes, 1);
             awaitRuns(nodes, 2);
 
@@ -31,7 +29,7 @@ class StartLevelTest {
     }
 
     private static void awaitRuns(LocalNodes nodes, int number) {
-        await().ignoreExceptions().untilAsserted(() -> {
+        awaitNodes().ignoreExceptions().untilAsserted(() -> {
             assertThat(nodes.metric(number, "quorate_ring_levels_behind")).isZero();
             assertThat(nodes.metric(number, "quorate_storage_only_runs")).isOne();
         });

@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.tls.TestCertificates.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.certificates.Authority;
@@ -43,7 +43,7 @@ final class TlsChannels implements AutoCloseable {
     }
 
     static void eventually(ThrowingRunnable holds) {
-        await().ignoreExceptions().untilAsserted(holds);
+        awaitNodes().ignoreExceptions().untilAsserted(holds);
     }
 
     static void upgrade(Channel admin) {

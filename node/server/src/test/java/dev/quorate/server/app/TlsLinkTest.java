@@ -179,7 +179,7 @@ class TlsLinkTest {
                 clusterKey: '000102030405060708090a0b0c0d0e0f'
                 slots: 16
                 listen: {client: '127.0.0.1:0', peer: '127.0.0.1:0', admin: '127.0.0.1:0'}
-                storage: {dir: data, logSegment: 8MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent: 0}
+                storage: {dir: data, logSegment: 4MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent: 0}
                 tls: {ca: ../%s.pem}
                 """.formatted(number, number, name));
         Channel admin = tls.asAdmin(node.adminAddress(), authority);

@@ -1,12 +1,12 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static dev.quorate.server.app.SingleNodeFixture.reason;
 import static dev.quorate.server.app.SingleNodeFixture.refusal;
 import static dev.quorate.server.app.SingleNodeFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.quorate.proto.kv.v1.DeleteRequest;
@@ -77,7 +77,8 @@ class UnaryShortcutTest {
         }
         // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
         double served = with.metric(1, SERVED);
-        await().pollInterval(Duration.ofMillis(1))
+        awaitNodes()
+                .pollInterval(Duration.ofMillis(1))
                 .until(() -> with.kv(1).get(get("plain")).hasReport() && with.metric(1, SERVED) > served);
     }
 
@@ -99,7 +100,8 @@ class UnaryShortcutTest {
         GetRequest request = get("key").toBuilder().setBucket("100% Zürich~\n").build();
 
         double served = with.metric(1, SERVED);
-        StatusRuntimeException ours = await().pollInterval(Duration.ofMillis(1))
+        StatusRuntimeException ours = awaitNodes()
+                .pollInterval(Duration.ofMillis(1))
                 .until(() -> refusal(() -> with.kv(1).get(request)), any -> with.metric(1, SERVED) > served);
         StatusRuntimeException grpcs = refusal(() -> without.kv(1).get(request));
 
@@ -137,7 +139,7 @@ class UnaryShortcutTest {
                 }
             }
 
-            await().until(() -> nodes.metric(1, "quorate_admission_bytes") == 0);
+            awaitNodes().until(() -> nodes.metric(1, "quorate_admission_bytes") == 0);
             assertThat(nodes.metric(1, SERVED)).isPositive();
             assertThat(nodes.metric(1, "quorate_defects_total")).isZero();
         }

@@ -1,8 +1,8 @@
 package dev.quorate.server.app;
 
+import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -72,7 +72,7 @@ class WarmUpTest {
     }
 
     private void assertNothingIsLeft() {
-        await().untilAsserted(() -> {
+        awaitNodes().untilAsserted(() -> {
             assertThat(folder).isEmptyDirectory();
             assertThat(Thread.getAllStackTraces().keySet()).noneMatch(thread -> {
                 ThreadGroup group = thread.getThreadGroup();
@@ -109,7 +109,7 @@ class WarmUpTest {
                     .build();
 
             // On a slow machine, a late report or a low rate rightly prevents a warm-up.
-            await().pollInSameThread().until(() -> {
+            awaitNodes().pollInSameThread().until(() -> {
                 nodes.stop(3);
                 for (int call = 0; call < 50; call++) {
                     nodes.kv(1).multiGet(reads).forEachRemaining(answer -> {});
