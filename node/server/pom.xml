@@ -10,10 +10,6 @@
   </parent>
   <artifactId>quorate-server</artifactId>
   <name>Quorate server</name>
-  <properties>
-    <!-- Most of the time of these tests is waiting. -->
-    <forkCount>${test.forks}</forkCount>
-  </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>

@@ -3,7 +3,6 @@ package dev.quorate.server;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
-import static com.tngtech.archunit.core.importer.ImportOption.Predefined.DO_NOT_INCLUDE_TESTS;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.server.app.NodeProcess;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -48,8 +48,8 @@ class ArchitectureTest {
             .map(name -> SERVER + "." + name)
             .toList();
 
-    private static final JavaClasses CLASSES =
-            new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages(SERVER);
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .importUrl(NodeProcess.class.getProtectionDomain().getCodeSource().getLocation());
     private static final String SHARED_TYPES =
             "java\\.util\\.concurrent\\.(atomic\\..*|locks\\..*Lock|Concurrent.*|CopyOnWrite.*|.*Queue|Semaphore)";
 

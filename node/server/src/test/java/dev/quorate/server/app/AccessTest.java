@@ -86,12 +86,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Every RPC with every kind of credential, at a node with TLS and without the user anonymous. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Isolated("it changes the level of all loggers")
 class AccessTest {
     private static final String SERVED = "served";
     private static final String UNKNOWN = "TOKEN_UNKNOWN";

@@ -15,17 +15,27 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /** The command line without a process of its own: what scripts and people get back. */
+@Isolated("the command run sets the handler of uncaught exceptions, and the level of the log")
 class KvnodeTest {
     @TempDir
     Path folder;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
+    private final Thread.UncaughtExceptionHandler usualHandler = Thread.getDefaultUncaughtExceptionHandler();
+
+    /** That of a node may end the process. */
+    @AfterEach
+    void restoreHandler() {
+        Thread.setDefaultUncaughtExceptionHandler(usualHandler);
+    }
 
     @Test
     void aTemplateIsWrittenForItsOwnerOnlyAndPassesTheCheck() throws Exception {

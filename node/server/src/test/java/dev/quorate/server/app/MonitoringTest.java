@@ -71,7 +71,7 @@ class MonitoringTest {
     private String slowLine(String traceparent, Consumer<KvServiceBlockingStub> call) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), traceparent);
-        try (CapturedLog log = new CapturedLog(SlowRequests.class)) {
+        try (CapturedLog log = new CapturedLog(SlowRequests.class, nodes::ownCurrentThread)) {
             awaitNodes().until(() -> {
                 call.accept(nodes.kv(1).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
                 return !log.lines().isEmpty();
@@ -137,7 +137,7 @@ class MonitoringTest {
     @Test
     @Order(4)
     void slowOperationsLeaveAtMostTenLinesASecond() {
-        try (CapturedLog log = new CapturedLog(SlowRequests.class)) {
+        try (CapturedLog log = new CapturedLog(SlowRequests.class, nodes::ownCurrentThread)) {
             long beganNanos = System.nanoTime();
             for (int i = 0; i < 200; i++) {
                 nodes.kv(1).get(get("a"));

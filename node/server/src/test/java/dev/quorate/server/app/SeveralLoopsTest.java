@@ -122,7 +122,7 @@ class SeveralLoopsTest {
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         String yaml = "loops: 2\nmetrics: {listen: '127.0.0.1:0'}\nlogging: {slow: 0s}\n";
         try (LocalNodes nodes = LocalNodes.start(folder, 1, yaml);
-                CapturedLog log = new CapturedLog(SlowRequests.class)) {
+                CapturedLog log = new CapturedLog(SlowRequests.class, nodes::ownCurrentThread)) {
             log.addFilter(new Filter<>() {
                 @Override
                 public FilterReply decide(ILoggingEvent slowLine) {

@@ -4,10 +4,11 @@ import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.spi.FilterReply;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.server.metrics.LoopMetrics;
@@ -31,11 +32,19 @@ class WarmUpTest {
     @Test
     void runsOperationsUntilTheNodeIsNeededAndLeavesNoTrace() throws Exception {
         Logger audit = (Logger) LoggerFactory.getLogger("audit");
-        Level before = audit.getLevel();
+        Thread own = Thread.currentThread();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        // The nodes of other tests write to the same logger.
+        lines.addFilter(new Filter<>() {
+            @Override
+            public FilterReply decide(ILoggingEvent line) {
+                Thread logging = Thread.currentThread();
+                return logging == own || isOfWarmUp(logging) ? FilterReply.NEUTRAL : FilterReply.DENY;
+            }
+        });
         lines.start();
         audit.addAppender(lines);
-        audit.setLevel(Level.INFO);
+
         try {
             WarmUp warmUp = new WarmUp(folder, LONG, metrics);
             warmUp.run(2, () -> {
@@ -45,7 +54,7 @@ class WarmUpTest {
             });
             warmUp.awaitEnd();
         } finally {
-            audit.setLevel(before);
+
             audit.detachAppender(lines);
         }
 
@@ -74,13 +83,15 @@ class WarmUpTest {
     private void assertNothingIsLeft() {
         awaitNodes().untilAsserted(() -> {
             assertThat(folder).isEmptyDirectory();
-            assertThat(Thread.getAllStackTraces().keySet()).noneMatch(thread -> {
-                ThreadGroup group = thread.getThreadGroup();
-                return group != null
-                        && group.getName().equals("warm-up")
-                        && thread.getName().matches("(node|warm-up|quorate-upkeep).*");
-            });
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .noneMatch(thread ->
+                            isOfWarmUp(thread) && thread.getName().matches("(node|warm-up|quorate-upkeep).*"));
         });
+    }
+
+    private static boolean isOfWarmUp(Thread thread) {
+        ThreadGroup group = thread.getThreadGroup();
+        return group != null && group.getName().equals("warm-up");
     }
 
     @Test

@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** A real event loop of one thread, for tests that run the real storage. */
 public final class TestLoop implements EventLoop, AutoCloseable {
 
+    /** The threads that tasks of this loop start belong to it too. */
+    private final ThreadGroup threads = new ThreadGroup("test-loop");
+
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "test-loop");
+        Thread thread = new Thread(threads, task, "test-loop");
         thread.setDaemon(true);
         return thread;
     });
@@ -37,6 +40,10 @@ public final class TestLoop implements EventLoop, AutoCloseable {
     public Timer after(Duration delay, Runnable task) {
         Future<?> scheduled = executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         return () -> scheduled.cancel(false);
+    }
+
+    public boolean owns(Thread other) {
+        return other.getThreadGroup() == threads;
     }
 
     public boolean isCurrent() {

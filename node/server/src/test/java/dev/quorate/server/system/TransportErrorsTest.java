@@ -27,7 +27,7 @@ class TransportErrorsTest {
 
     @Test
     void anErrorOfInputOrOfALibraryIsLoggedAndTheNodeGoesOn() throws Exception {
-        try (CapturedLog log = new CapturedLog(TransportErrors.class)) {
+        try (CapturedLog log = new CapturedLog(TransportErrors.class, loop::isCurrent)) {
             inBothLogs(thrownIn(new StackOverflowError(), SERVER, LIBRARY));
             inBothLogs(thrownIn(new OutOfMemoryError("unable to create native thread"), LIBRARY, SERVER));
             inBothLogs(thrownIn(new UnsatisfiedLinkError("an optional library"), LIBRARY, SERVER));

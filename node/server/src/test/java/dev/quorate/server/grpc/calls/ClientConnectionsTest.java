@@ -133,7 +133,7 @@ class ClientConnectionsTest {
 
     @Test
     void aClientThatConnectsAgainAndReadsNothingDoesNotFillTheLog() {
-        try (CapturedLog log = new CapturedLog(ClientConnections.class)) {
+        try (CapturedLog log = new CapturedLog(ClientConnections.class, loop::isCurrent)) {
             for (int time = 1; time <= 3; time++) {
                 ask(channel(), KvServiceGrpc.getGetMethod(), GetRequest.getDefaultInstance());
                 int disconnected = time;

@@ -33,9 +33,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Requests of a client that does not speak protobuf, or not this one. */
+@Isolated("it counts the lines of a logger")
 class UnreadableRequestsTest {
     /** Says that a field of 127 bytes follows, and ends. */
     private static final byte[] GARBAGE = {0x0a, 0x7f, 1, 2, 3};

@@ -170,7 +170,7 @@ class PeerGrpcTransportTest {
     void anAnswerThatCannotBeReadDoesNotHideTheOthers() throws Exception {
         connect();
         long connection = onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT));
-        try (CapturedLog log = new CapturedLog(PeerConnection.class)) {
+        try (CapturedLog log = new CapturedLog(PeerConnection.class, loop::isCurrent)) {
             peer.out.onNext(ExchangeResponse.newBuilder()
                     .addAllAnswers(Collections.nCopies(
                             100, PeerAnswer.newBuilder().setId(1).build()))

@@ -29,8 +29,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** How a node finds its peers, whatever their addresses are. */
+@Isolated("it sets the proxy of the JVM")
 class PeerRouteTest {
     /** Nothing listens there: the connection is refused at once. */
     private static final String CLOSED = "127.0.0.1:" + FreePorts.next();

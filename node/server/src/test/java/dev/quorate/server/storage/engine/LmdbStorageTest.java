@@ -108,8 +108,9 @@ class LmdbStorageTest {
 
     private String flagsOfMapping() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("/proc/self/smaps"));
+        String file = LmdbFile.in(config().directory()).toRealPath().toString();
         int mapping = 0;
-        while (!lines.get(mapping).endsWith("/lmdb/data.mdb")) {
+        while (!lines.get(mapping).endsWith(file)) {
             mapping++;
         }
         while (!lines.get(mapping).startsWith("VmFlags:")) {
@@ -368,8 +369,9 @@ class LmdbStorageTest {
     }
 
     /** Those that have nothing to do wait with a time limit. */
-    private static long readersThatWait() {
+    private long readersThatWait() {
         return Thread.getAllStackTraces().keySet().stream()
+                .filter(loop::owns)
                 .filter(thread -> thread.getName().startsWith("quorate-read-"))
                 .filter(thread -> thread.getState() == Thread.State.WAITING)
                 .count();
