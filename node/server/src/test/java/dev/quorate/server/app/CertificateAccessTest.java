@@ -36,6 +36,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,7 +109,9 @@ class CertificateAccessTest {
         eventually(() -> assertThat(audit()).contains("OU=authority expired at"));
     }
 
+    /** On the real clock. {@link CertificateRenewalTest} has the same on one that it moves. */
     @Test
+    @Tag("full")
     void openStreamsEndWithTheirCertificate() {
         Credential brief =
                 authority.issueNode(List.of("a"), Instant.now().plusSeconds(10).minus(Authority.NODE_LIFE));
