@@ -18,7 +18,6 @@ import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
-import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -31,7 +30,6 @@ final class AutoscaleServiceTest {
     private Path folder;
 
     private LocalNodes nodes;
-    private ManagedChannel admin;
 
     @AfterEach
     void stop() throws Exception {
@@ -41,7 +39,6 @@ final class AutoscaleServiceTest {
 
     private void start(int count) throws Exception {
         nodes = LocalNodes.start(folder, count, "joinToken: a-token-of-this-test\n");
-        admin = nodes.channel(nodes.node(1).adminAddress());
     }
 
     @Test
@@ -70,7 +67,7 @@ final class AutoscaleServiceTest {
 
         nodes.stop(1);
         nodes.startNode(1);
-        admin = nodes.channel(nodes.node(1).adminAddress());
+
         GetAutoscaleResponse decision = decision();
         assertThat(decision.getSettings().getCapacity()).isEqualTo(900);
         assertThat(decision.getSettings().getAtLeast()).isEqualTo(reservation(4, inAnHour));
@@ -123,15 +120,16 @@ final class AutoscaleServiceTest {
     }
 
     private ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {
-        return ClusterServiceGrpc.newBlockingStub(admin);
+        return ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
     }
 
     private GetAutoscaleResponse decision() {
-        return AutoscaleServiceGrpc.newBlockingStub(admin).getAutoscale(GetAutoscaleRequest.getDefaultInstance());
+        return AutoscaleServiceGrpc.newBlockingStub(nodes.admin(1))
+                .getAutoscale(GetAutoscaleRequest.getDefaultInstance());
     }
 
     private void update(AutoscaleSettings.Builder settings) {
-        AutoscaleServiceGrpc.newBlockingStub(admin)
+        AutoscaleServiceGrpc.newBlockingStub(nodes.admin(1))
                 .updateAutoscale(UpdateAutoscaleRequest.newBuilder()
                         .setSettings(settings)
                         .build());

@@ -12,14 +12,17 @@ import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 class MultiCallsTest {
     private static final int KEYS = 600;
     /** Each loop has a bound of its own, and another client might reach another loop. */
-    private static final String BOUNDS = "loops: 1\nlimits: {operationBytes: 1MiB}\nreplication: {maxTimeout: 2s}\n";
+    private static final String BOUNDS =
+            "loops: 1\nlimits: {operationBytes: 1MiB}\nreplication: {timeout: 3m, maxTimeout: 3m}\n";
 
     private static final String CALLS = "quorate_admission_multi_bytes";
     private static final String OPERATIONS = "quorate_admission_bytes";
@@ -51,19 +55,25 @@ class MultiCallsTest {
                         .until(() -> kv.put(put).hasReport());
             }
 
-            ClientCall<MultiGetRequest, MultiGetResponse> idle = begin(nodes);
+            Unread cancelled = new Unread(nodes);
             awaitNodes().until(() -> nodes.metric(1, CALLS) > 1 << 20);
             assertThatThrownBy(() -> readOne(kv))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("RESOURCE_EXHAUSTED");
+            cancelled.call.cancel("no longer wanted", null);
             awaitNodes().until(() -> nodes.metric(1, CALLS) == 0);
             readOne(kv);
-            idle.cancel("done", null);
 
-            ClientCall<MultiGetRequest, MultiGetResponse> cancelled = begin(nodes);
-            awaitNodes().until(() -> nodes.metric(1, CALLS) > 1 << 20);
-            cancelled.cancel("no longer wanted", null);
-            awaitNodes().until(() -> nodes.metric(1, CALLS) == 0);
+            nodes.stop(1);
+            nodes.startWith(
+                    1, nodes.yaml(1).replace("timeout: 3m, maxTimeout: 3m", "timeout: 300ms, maxTimeout: 300ms"));
+            Unread idle = new Unread(nodes);
+            awaitNodes().until(() -> idle.begun && nodes.metric(1, CALLS) == 0);
+            idle.call.request(KEYS);
+            assertThat(idle.end)
+                    .succeedsWithin(Patience.LIMIT)
+                    .asString()
+                    .contains("DEADLINE_EXCEEDED", "not read by the client");
             assertThat(nodes.fatal).isEmpty();
         }
     }
@@ -111,16 +121,32 @@ class MultiCallsTest {
     }
 
     /** Asks, and takes nothing. */
-    private ClientCall<MultiGetRequest, MultiGetResponse> begin(LocalNodes nodes) {
-        ClientCall<MultiGetRequest, MultiGetResponse> call =
-                narrow(nodes).newCall(KvServiceGrpc.getMultiGetMethod(), CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {}, new Metadata());
-        call.sendMessage(MultiGetRequest.newBuilder()
-                .addAllKeys(
-                        IntStream.range(0, KEYS).mapToObj(MultiCallsTest::key).toList())
-                .build());
-        call.halfClose();
-        return call;
+    private final class Unread extends ClientCall.Listener<MultiGetResponse> {
+        final ClientCall<MultiGetRequest, MultiGetResponse> call;
+        final CompletableFuture<Status> end = new CompletableFuture<>();
+        volatile boolean begun;
+
+        Unread(LocalNodes nodes) {
+            call = narrow(nodes).newCall(KvServiceGrpc.getMultiGetMethod(), CallOptions.DEFAULT);
+            call.start(this, new Metadata());
+            call.sendMessage(MultiGetRequest.newBuilder()
+                    .addAllKeys(IntStream.range(0, KEYS)
+                            .mapToObj(MultiCallsTest::key)
+                            .toList())
+                    .build());
+            call.halfClose();
+        }
+
+        @Override
+        public void onHeaders(Metadata headers) {
+            begun = true;
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            begun = true;
+            end.complete(status);
+        }
     }
 
     /** A channel that takes 64 KiB unasked and no more. */

@@ -2,6 +2,7 @@ package dev.quorate.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,22 +45,44 @@ class CommitLogTest {
     @Test
     void batchesThatArriveTogetherShareOneSyncAndOneTask() throws IOException, InterruptedException {
         CommitLog log = start();
+        await().until(log::sleeps);
         int forcesBefore = files.forces();
-        List<CompletionStage<Durable>> stages = loop.call(() -> {
-            List<CompletionStage<Durable>> all = new ArrayList<>();
-            for (int i = 0; i < 20; i++) {
-                all.add(appender.append(batch(10)));
-            }
-            return all;
-        });
-        for (CompletionStage<Durable> stage : stages) {
-            loop.await(stage);
-        }
-        // The first group is whatever the thread saw when it woke; the second holds all the rest, and so on.
-        int groups = files.forces() - forcesBefore;
-        assertThat(groups).isLessThan(20);
-        assertThat(tasks.get()).as("and one that wakes the thread, if it slept").isBetween(groups, groups + 1);
+
+        appendInOnePass(20).forEach(loop::await);
+
+        assertThat(files.forces() - forcesBefore).isOne();
+        assertThat(tasks).as("and one that wakes the thread").hasValue(2);
         assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
+    }
+
+    @Test
+    void batchesThatArriveDuringASyncShareTheNextOne() throws IOException, InterruptedException {
+        CommitLog log = start();
+        await().until(log::sleeps);
+        int forcesBefore = files.forces();
+        CompletableFuture<Boolean> syncing = new CompletableFuture<>();
+        CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+        files.beforeEachForce(() -> {
+            syncing.complete(true);
+            goOn.join();
+        });
+        List<CompletionStage<Durable>> stages = new ArrayList<>(appendInOnePass(1));
+        loop.await(syncing);
+
+        for (int pass = 0; pass < 4; pass++) {
+            stages.addAll(appendInOnePass(5));
+        }
+        goOn.complete(true);
+        stages.forEach(loop::await);
+
+        assertThat(files.forces() - forcesBefore).isEqualTo(2);
+        assertThat(tasks).as("and one that wakes the thread").hasValue(3);
+        assertThat(log.close(Patience.LIMIT.toMillis())).isTrue();
+    }
+
+    private List<CompletionStage<Durable>> appendInOnePass(int batches) {
+        return loop.call(() ->
+                Stream.generate(() -> appender.append(batch(10))).limit(batches).toList());
     }
 
     @Test

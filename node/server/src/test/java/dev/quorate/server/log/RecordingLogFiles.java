@@ -38,6 +38,7 @@ public final class RecordingLogFiles implements LogFiles {
     private @Nullable IOException forceFailure;
     private boolean full;
     private int forces;
+    private volatile Runnable beforeForce = () -> {};
 
     /** From now on a sync returns at once and nothing is durable: what a test must notice. */
     public void makeForceDoNothing(boolean nothing) {
@@ -48,6 +49,11 @@ public final class RecordingLogFiles implements LogFiles {
         synchronized (monitor) {
             return forces;
         }
+    }
+
+    /** The task runs on the thread that syncs, and may hold it. */
+    public void beforeEachForce(Runnable task) {
+        beforeForce = task;
     }
 
     /** From now on every sync fails. */
@@ -206,6 +212,7 @@ public final class RecordingLogFiles implements LogFiles {
 
         @Override
         public void force() throws IOException {
+            beforeForce.run();
             synchronized (monitor) {
                 forces++;
                 if (forceFailure != null) {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.runtime.Capacity;
-import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.ManualTime;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
@@ -62,7 +62,7 @@ class ClientConnectionsTest {
     private static final GetRequest UNANSWERED =
             GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("kept")).build();
 
-    private final AtomicLong looks = new AtomicLong();
+    private final ManualTime time = new ManualTime();
     private final AtomicReference<StreamObserver<GetResponse>> late = new AtomicReference<>();
     private final Map<ClientCall<?, ?>, AtomicReference<Status>> unread = new HashMap<>();
     private final AtomicLong kept = new AtomicLong();
@@ -73,7 +73,7 @@ class ClientConnectionsTest {
     void start() throws Exception {
         Capacity capacity = new Capacity(10_000, BUDGET_BYTES, metrics);
         connections = new ClientConnections(
-                capacity, TestCalls.turns(new SystemClock(), loop, capacity, metrics), new FastTimers(), metrics);
+                capacity, TestCalls.turns(new SystemClock(), loop, capacity, metrics), time, metrics);
         Admission admission = new Admission(capacity, connections, metrics);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loop.group())
@@ -111,7 +111,7 @@ class ClientConnectionsTest {
         assertThat(metrics.value("admission_bytes")).isBetween((long) BUDGET_BYTES / 4, BUDGET_BYTES * 3L / 4);
         assertThat(get(other)).isEqualTo(ANSWER_BYTES);
 
-        await().until(() -> metrics.value("clients_disconnected_total") == 1);
+        passUntilDisconnected(1);
         await().until(() -> metrics.value("admission_bytes") == 0);
         await().until(() -> takesNothing.getState(false) != ConnectivityState.READY);
         assertThat(get(other)).isEqualTo(ANSWER_BYTES);
@@ -134,17 +134,16 @@ class ClientConnectionsTest {
     @Test
     void aClientThatConnectsAgainAndReadsNothingDoesNotFillTheLog() {
         try (CapturedLog log = new CapturedLog(ClientConnections.class, loop::isCurrent)) {
-            for (int time = 1; time <= 3; time++) {
+            for (int round = 1; round <= 3; round++) {
                 ask(channel(), KvServiceGrpc.getGetMethod(), GetRequest.getDefaultInstance());
-                int disconnected = time;
-                await().until(() -> metrics.value("clients_disconnected_total") == disconnected);
+                passUntilDisconnected(round);
             }
             assertThat(log.lines()).singleElement().asString().contains("/127.0.0.1:", "read nothing for 30 s");
         }
     }
 
     @Test
-    void aSlowOrIdleClientStaysConnected() {
+    void aSlowOrIdleClientStaysConnected() throws Exception {
         ManagedChannel slow = channel();
         KvServiceGrpc.KvServiceBlockingStub quiet = KvServiceGrpc.newBlockingStub(channel());
         assertThat(get(quiet)).isEqualTo(ANSWER_BYTES);
@@ -153,8 +152,7 @@ class ClientConnectionsTest {
                 ask(slow, KvServiceGrpc.getPipelineMethod(), PipelineRequest.getDefaultInstance());
         await().until(() -> metrics.value("client_connections") == 2);
         for (int i = 0; i < 40; i++) {
-            long before = looks.get();
-            await().pollInterval(Duration.ofMillis(2)).until(() -> looks.get() > before + 1);
+            pass(Duration.ofSeconds(2));
             assertThat(get(KvServiceGrpc.newBlockingStub(slow))).isEqualTo(ANSWER_BYTES);
         }
         assertThat(stream.get()).isNull();
@@ -164,12 +162,11 @@ class ClientConnectionsTest {
 
     /** Its other keys may take as long as replicas that are slow or gone. */
     @Test
-    void aClientThatWaitsForTheRestOfAnAnswerStaysConnected() {
+    void aClientThatWaitsForTheRestOfAnAnswerStaysConnected() throws Exception {
         AtomicReference<Status> waiting =
                 ask(channel(), KvServiceGrpc.getMultiGetMethod(), MultiGetRequest.getDefaultInstance());
         await().until(() -> metrics.value("admission_bytes") > 0);
-        long before = looks.get();
-        await().until(() -> looks.get() > before + 2 * ClientConnections.PATIENCE.toSeconds());
+        pass(ClientConnections.PATIENCE.multipliedBy(2));
         assertThat(waiting.get()).isNull();
         assertThat(metrics.value("clients_disconnected_total")).isZero();
     }
@@ -204,6 +201,21 @@ class ClientConnectionsTest {
         ask(channel(), KvServiceGrpc.getGetMethod(), UNANSWERED);
         await().until(() -> kept.get() == 1025);
         assertThat(sendAway()).isOne();
+    }
+
+    /** The time for which clients may leave answers unread passes only here. */
+    private void pass(Duration duration) throws Exception {
+        loop.ask(Patience.LIMIT, () -> {
+            time.pass(duration);
+            return true;
+        });
+    }
+
+    private void passUntilDisconnected(int clients) {
+        await().until(() -> {
+            pass(Duration.ofSeconds(5));
+            return metrics.value("clients_disconnected_total") == clients;
+        });
     }
 
     private int sendAway() throws Exception {
@@ -314,22 +326,6 @@ class ClientConnectionsTest {
                     .setTopology(Topology.newBuilder().setHashSeed(ByteString.copyFrom(new byte[ANSWER_BYTES])))
                     .build());
             observer.onCompleted();
-        }
-    }
-
-    /** A second of them takes 20 ms. */
-    private final class FastTimers implements EventLoop {
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(task);
-        }
-
-        @Override
-        public Timer after(Duration delay, Runnable task) {
-            return loop.after(delay.dividedBy(50), () -> {
-                looks.incrementAndGet();
-                task.run();
-            });
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.ManualStorage;
@@ -18,6 +19,7 @@ import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -99,6 +101,21 @@ class PipelineStreamTest {
 
         onLoop(() -> stream.onError(new IllegalStateException("cancelled")));
         assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    @Test
+    void outcomesTravelInBatches() throws Exception {
+        PipelineRequest invalid = PipelineRequest.newBuilder()
+                .addAllOperations(Collections.nCopies(OPERATIONS, PipelineRequest.Operation.getDefaultInstance()))
+                .build();
+
+        onLoop(() -> stream.onNext(invalid));
+        await().until(() -> loop.ask(Patience.LIMIT, () -> {
+            time.pass(Duration.ZERO);
+            return outcomes().size() == OPERATIONS;
+        }));
+
+        assertThat(client.messages).hasSizeLessThan(OPERATIONS / 4);
     }
 
     /** Each has a timeout of 200 ms. */

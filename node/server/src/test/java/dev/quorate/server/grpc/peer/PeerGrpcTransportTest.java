@@ -12,6 +12,8 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ManualTime;
 import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.proto.peer.v1.ExchangeResponse;
 import dev.quorate.proto.peer.v1.PeerAnswer;
@@ -57,7 +59,14 @@ class PeerGrpcTransportTest {
     private final NettyEventLoop loop = new NettyEventLoop("test", defects::add);
     private final LoopMetrics metrics = new LoopMetrics();
     private final PeerFixture.Told told = new PeerFixture.Told();
-    private final PeerGrpcTransport transport = new PeerGrpcTransport(TestContext.of(loop, metrics), LIMITS);
+
+    /** The silence of the peer is measured by this clock, which stands still unless a test moves it. */
+    private final ManualTime time = new ManualTime();
+
+    private final PeerGrpcTransport transport = new PeerGrpcTransport(
+            TestContext.of(
+                    loop, time, new Capacity(Capacity.DEFAULT_OPERATIONS, Capacity.DEFAULT_BYTES, metrics), metrics),
+            LIMITS);
     private final FakePeer peer = new FakePeer();
     private Server server;
 
@@ -212,6 +221,10 @@ class PeerGrpcTransportTest {
     void aSilentPeerIsNotUsedUntilItAnswersAgain() throws Exception {
         connect();
         peer.answersProbes = false;
+        onLoop(() -> {
+            time.pass(Duration.ofSeconds(2));
+            return true;
+        });
 
         await().until(() -> !onLoop(() -> transport.reachable(N2)));
         assertThat(onLoop(() -> transport.unreachableBecause(N2))).contains("has not answered for");
