@@ -23,7 +23,6 @@ import dev.quorate.testing.Patience;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,10 +111,8 @@ class QueryCallTest {
                 .build();
         double served = nodes.metric(1, SERVED);
 
-        // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
-        QueryResponse page = awaitNodes()
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> kv().query(request), any -> nodes.metric(1, SERVED) > served);
+        QueryResponse page = nodes.kvInSingleFrames(1).query(request);
+        assertThat(nodes.metric(1, SERVED)).isEqualTo(served + 1);
         double passedOn = nodes.metric(1, PASSED_ON);
 
         assertThat(kv().withCompression("gzip").query(request)).isEqualTo(page);

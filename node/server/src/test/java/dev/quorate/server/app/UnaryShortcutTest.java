@@ -20,7 +20,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -75,11 +74,9 @@ class UnaryShortcutTest {
             assertThat(nodes.metric(1, SERVED) + nodes.metric(1, PASSED_ON) - before)
                     .isEqualTo(nodes == with ? 4 : 0);
         }
-        // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
         double served = with.metric(1, SERVED);
-        awaitNodes()
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> with.kv(1).get(get("plain")).hasReport() && with.metric(1, SERVED) > served);
+        assertThat(with.kvInSingleFrames(1).get(get("plain")).hasReport()).isTrue();
+        assertThat(with.metric(1, SERVED)).isEqualTo(served + 1);
     }
 
     @Test
@@ -100,9 +97,8 @@ class UnaryShortcutTest {
         GetRequest request = get("key").toBuilder().setBucket("100% Zürich~\n").build();
 
         double served = with.metric(1, SERVED);
-        StatusRuntimeException ours = awaitNodes()
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> refusal(() -> with.kv(1).get(request)), any -> with.metric(1, SERVED) > served);
+        StatusRuntimeException ours = refusal(() -> with.kvInSingleFrames(1).get(request));
+        assertThat(with.metric(1, SERVED)).isEqualTo(served + 1);
         StatusRuntimeException grpcs = refusal(() -> without.kv(1).get(request));
 
         assertThat(reason(ours)).isEqualTo("BUCKET_NOT_FOUND");
@@ -122,8 +118,9 @@ class UnaryShortcutTest {
     void cancelledAndFailedCallsLeaveTheConnectionAndTheMemory(@TempDir Path folder) throws Exception {
         // A node of its own, since on a slow machine it goes on refusing calls for a moment.
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {
-            KvServiceGrpc.KvServiceFutureStub kv =
-                    KvServiceGrpc.newFutureStub(nodes.kv(1).getChannel()).withDeadlineAfter(Patience.LIMIT);
+            KvServiceGrpc.KvServiceFutureStub kv = KvServiceGrpc.newFutureStub(
+                            nodes.kvInSingleFrames(1).getChannel())
+                    .withDeadlineAfter(Patience.LIMIT);
             String value = "v".repeat(9_000);
             for (int round = 0; round < 20; round++) {
                 List<ListenableFuture<PutResponse>> kept = new ArrayList<>();

@@ -9,14 +9,17 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.read.ListAppender;
 import ch.qos.logback.core.spi.FilterReply;
-import com.google.protobuf.ByteString;
-import dev.quorate.proto.kv.v1.MultiGetRequest;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.proto.admin.v1.GetLoadRequest;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.server.metrics.LoopMetrics;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -109,29 +112,36 @@ class WarmUpTest {
 
     @Test
     void aNodeWarmsUpOnlyWhenItReturnsToABusyCluster() throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 3, "loops: 2\nwarmUp: 4s\n")) {
+        try (LocalNodes nodes = LocalNodes.start(folder, 3, "loops: 2\nwarmUp: 3s\n")) {
             assertThat(nodes.metric(3, "quorate_warm_up_seconds")).isZero();
-            TlsChannels.eventually(() -> TlsChannels.put(nodes.kv(1).getChannel(), "kept"));
-            MultiGetRequest reads = MultiGetRequest.newBuilder()
-                    .addAllKeys(IntStream.range(0, 100)
-                            .mapToObj(key -> ByteString.copyFromUtf8("k" + key))
-                            .toList())
-                    .setOptions(dev.quorate.proto.kv.v1.ReadOptions.newBuilder().setR(1))
-                    .build();
+            TlsChannels.put(nodes.kv(1).getChannel(), "kept");
+            nodes.node(1).withCore(core -> countManyGets(core.shard().replica().node()));
+            nodes.stop(3);
+            for (int peer = 1; peer <= 2; peer++) {
+                var monitoring = MonitoringServiceGrpc.newBlockingStub(nodes.admin(peer));
+                awaitNodes("the cluster is busy, and misses only n3").untilAsserted(() -> {
+                    List<GetLoadResponse.Node> members = monitoring
+                            .getLoad(GetLoadRequest.getDefaultInstance())
+                            .getNodesList();
+                    assertThat(members.get(0).getLoad().getGetsPerSecond()).isGreaterThan(3000);
+                    assertThat(members.get(2).getState()).isEqualTo("SHUTDOWN");
+                });
+            }
 
-            // On a slow machine, a late report or a low rate rightly prevents a warm-up.
-            awaitNodes().pollInSameThread().until(() -> {
-                nodes.stop(3);
-                for (int call = 0; call < 50; call++) {
-                    nodes.kv(1).multiGet(reads).forEachRemaining(answer -> {});
-                }
-                nodes.startNode(3);
-                TlsChannels.eventually(() -> nodes.metric(3, "quorate_warm_up_seconds"));
-                return nodes.metric(3, "quorate_warm_up_seconds") > 0;
-            });
+            nodes.startNode(3);
 
             TlsChannels.eventually(() -> TlsChannels.assertStored(nodes.kv(3).getChannel(), "kept"));
+            assertThat(nodes.metric(3, "quorate_warm_up_seconds")).isPositive();
             assertThat(nodes.fatal).isEmpty();
         }
+    }
+
+    /** The rate of real reads would depend on the machine. */
+    private static void countManyGets(NodeContext node) {
+        Metrics.Histogram gets = node.metrics().histogram("client_get_nanos", "");
+        for (int get = 0; get < 10_000; get++) {
+            gets.record(1000);
+        }
+        node.loop().after(Duration.ofMillis(100), () -> countManyGets(node));
     }
 }
