@@ -57,6 +57,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -286,7 +287,19 @@ class GrpcListenersTest {
     @Test
     void theConnectionOfASilentPeerIsClosed(@TempDir Path folder) throws Exception {
         server = new GrpcListeners(settings(folder, ""), TestContext.of(loop, metrics), (port, open) -> {})
+                .peers(8 << 20, List.of(), Duration.ofMillis(50));
+        assertClosesSilentConnection();
+    }
+
+    @Test
+    @Tag("full")
+    void theConnectionOfASilentPeerIsClosedAfterTheUsualTime(@TempDir Path folder) throws Exception {
+        server = new GrpcListeners(settings(folder, ""), TestContext.of(loop, metrics), (port, open) -> {})
                 .peers(8 << 20, List.of());
+        assertClosesSilentConnection();
+    }
+
+    private void assertClosesSilentConnection() throws IOException {
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
             silent.setSoTimeout((int) Patience.LIMIT.toMillis());
             silent.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

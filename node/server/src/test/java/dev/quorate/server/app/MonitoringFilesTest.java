@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class MonitoringFilesTest extends SingleNodeFixture {
     }
 
     @Test
+    @Tag("full")
     void promtoolAcceptsAlertsAndQueries(@TempDir Path folder) throws Exception {
         assertThat(promtool(ALERTS, "check", "rules", ALERTS.toString()))
                 .contains("SUCCESS")
@@ -109,6 +111,7 @@ class MonitoringFilesTest extends SingleNodeFixture {
 
     /** It objects to two names of Micrometer's, which stay. */
     @Test
+    @Tag("full")
     void promtoolAcceptsTheNamesOfMetrics(@TempDir Path folder) throws Exception {
         assertThat(promtool(Files.writeString(folder.resolve("scrape"), scrape()), "check", "metrics")
                         .lines())

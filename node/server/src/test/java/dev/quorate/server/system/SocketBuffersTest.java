@@ -6,12 +6,14 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SocketBuffersTest {
     private static final int TOLD = 42;
 
     @Test
+    @Tag("full")
     void theCallbackRunsWhenDirectMemoryIsUsedUp() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

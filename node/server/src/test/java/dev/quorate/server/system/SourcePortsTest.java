@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SourcePortsTest {
@@ -17,6 +18,7 @@ class SourcePortsTest {
     }
 
     @Test
+    @Tag("full")
     void portsKeepToTheRangeAndTheReservationsOfTheSystem() throws Exception {
         String narrow =
                 "echo 40000 40003 >/proc/sys/net/ipv4/ip_local_port_range && echo 40000-40002 >/proc/sys/net/ipv4/ip_local_reserved_ports";

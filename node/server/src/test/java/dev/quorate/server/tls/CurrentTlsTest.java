@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,6 +313,7 @@ class CurrentTlsTest {
     }
 
     @Test
+    @Tag("full")
     void aLinkTakesTheRoleOfANodeFromACompanyOnlyIfTheClusterHasNoAuthorityOfItsOwn() throws Exception {
         Authority company = TestCertificates.ofCompany(folder);
 

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,7 @@ class ConversionLawTest {
     }
 
     @Test
+    @Tag("full")
     void theLawNoticesARenameThatIsNotSynced() {
         assertThatThrownBy(() -> withCrashes(1, false)).hasMessageContaining("after a loss of power");
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -107,6 +108,7 @@ class RunCrashLawTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theLawNoticesMistake(Mistake mistake) {
         assertThatThrownBy(() -> {
                     for (long seed = 1; seed <= SEEDS_TO_NOTICE; seed++) {
