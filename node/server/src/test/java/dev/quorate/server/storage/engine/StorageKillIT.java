@@ -37,6 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class StorageKillIT {
     private static final int ROUNDS = Integer.getInteger("rounds", 4);
+
+    /** Of one round. So many fill more than a segment of the log. */
+    private static final int MOST_BATCHES = 6_000;
+
     private static final long SEED = Long.getLong("seed", System.nanoTime());
 
     @TempDir
@@ -62,7 +66,7 @@ class StorageKillIT {
         for (int round = 1; round <= ROUNDS; round++) {
             String description = "round " + round + " of seed " + SEED;
             long before = acknowledged;
-            acknowledged = writeAndKill(random.nextInt(1_500), acknowledged);
+            acknowledged = writeAndKill(1 + random.nextInt(MOST_BATCHES), acknowledged);
             assertThat(acknowledged).as(description).isGreaterThan(before);
             // Every other time the killed process' successor finds the directory as the kill left it.
             if (random.nextBoolean()) {
@@ -92,29 +96,22 @@ class StorageKillIT {
     }
 
     /** Returns the number of the last batch that was acknowledged. */
-    private long writeAndKill(int afterMillis, long acknowledgedBefore) throws IOException, InterruptedException {
+    private long writeAndKill(int afterBatches, long acknowledgedBefore) throws IOException, InterruptedException {
         Process writer = start();
         try (BufferedReader lines = output(writer)) {
             long acknowledged = acknowledgedBefore;
-            @Nullable String line = lines.readLine();
-            Thread killer = new Thread(() -> {
-                try {
-                    TimeUnit.MILLISECONDS.sleep(afterMillis);
-                } catch (InterruptedException early) {
-                    Thread.currentThread().interrupt();
-                }
-                // By its handle: Process.destroyForcibly would also close the stream whose last lines are wanted.
-                assertThat(writer.toHandle().destroyForcibly()).isTrue();
-            });
-            killer.start();
-            while (line != null) {
+            int batches = 0;
+            for (@Nullable String line = wholeLine(lines); line != null; line = wholeLine(lines)) {
                 assertThat(line).as("output of the writer").matches("[0-9]+");
                 long number = Long.parseLong(line);
                 assertThat(number).as("acknowledged in order").isGreaterThan(acknowledged);
                 acknowledged = number;
-                line = wholeLine(lines);
+                if (++batches == afterBatches) {
+                    // By its handle: Process.destroyForcibly would also close the stream whose last lines are wanted.
+                    assertThat(writer.toHandle().destroyForcibly()).isTrue();
+                }
             }
-            killer.join();
+            assertThat(batches).as("batches until the writer ended").isGreaterThanOrEqualTo(afterBatches);
             assertThat(writer.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             return acknowledged;
@@ -166,6 +163,7 @@ class StorageKillIT {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "-cp",
