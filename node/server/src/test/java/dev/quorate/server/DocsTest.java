@@ -3,11 +3,14 @@ package dev.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -22,6 +25,7 @@ class DocsTest {
     @Test
     void everyLinkLeadsSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
+        Map<Path, Set<String>> anchors = new HashMap<>();
         for (Path page : pages()) {
             // A generic call in Go looks like a link.
             String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
@@ -30,7 +34,9 @@ class DocsTest {
                     String[] parts = link.split("#", 2);
                     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
                     if (!Files.exists(target)
-                            || parts.length == 2 && !anchors(target).contains(parts[1])) {
+                            || parts.length == 2
+                                    && !anchors.computeIfAbsent(target.normalize(), DocsTest::anchors)
+                                            .contains(parts[1])) {
                         broken.add(page + ": " + link);
                     }
                 }
@@ -116,8 +122,12 @@ class DocsTest {
         return files;
     }
 
-    private static Set<String> anchors(Path page) throws IOException {
-        return found("(?m)^#+ (.*)$", page).stream().map(DocsTest::anchor).collect(Collectors.toSet());
+    private static Set<String> anchors(Path page) {
+        try {
+            return found("(?m)^#+ (.*)$", page).stream().map(DocsTest::anchor).collect(Collectors.toSet());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     /** As GitHub makes it. */

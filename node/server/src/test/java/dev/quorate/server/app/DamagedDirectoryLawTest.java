@@ -19,12 +19,13 @@ class DamagedDirectoryLawTest {
     @TempDir
     Path folder;
 
+    /** One seed damages each file in one way, and three seeds in all. */
     @Test
     void theOnlyNodeLosesNothingWithoutAReportLaw() {
-        forEachSeed(SEEDS, seed -> run(1, seed));
+        forEachSeed(3 * SEEDS, seed -> run(1, seed));
     }
 
-    /** A recovery takes longer than a start, so one seed damages each file in one way, and three seeds in all. */
+    /** A recovery takes longer than a start, so this has fewer seeds. */
     @Test
     void oneOfThreeNodesLosesNothingLaw() {
         forEachSeed(SEEDS, seed -> run(3, seed));
@@ -35,9 +36,7 @@ class DamagedDirectoryLawTest {
         try (DamagedDirectory world =
                 new DamagedDirectory(Files.createDirectory(folder.resolve("seed" + seed)), nodes, seed)) {
             for (DamagedDirectory.FileKind kind : DamagedDirectory.FileKind.values()) {
-                for (FileDamage way : nodes == 1 ? ways : List.of(ways.get((int) ((seed + kind.ordinal()) % 3)))) {
-                    world.survive(kind, way);
-                }
+                world.survive(kind, ways.get((int) ((seed + kind.ordinal()) % ways.size())));
             }
         } catch (Exception failure) {
             throw new AssertionError(failure);

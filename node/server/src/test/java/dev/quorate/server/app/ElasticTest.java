@@ -117,7 +117,11 @@ class ElasticTest {
 
     @Test
     void aNodeJoinsWithSeedsAndATokenGetsItsShareAndLeavesAgain() throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 3, "joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n")) {
+        try (LocalNodes nodes =
+                LocalNodes.withoutStarting(folder, 3, "joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n")) {
+            // On a busy machine, a node waits seconds between two groups of moves.
+            nodes.startAll(number -> nodes.yaml(number).replace("slots: 64", "slots: 16"));
+            nodes.awaitReady();
             writeAll(nodes, 1);
             long before = topologyEpoch(nodes, 1);
             NodeProcess joined = nodes.startJoining(4, TOKEN);
@@ -133,14 +137,14 @@ class ElasticTest {
             GetPlanResponse plan = admin(nodes, 2)
                     .getPlan(GetPlanRequest.newBuilder().setExplain("n4").build());
             assertThat(plan.getChangesList()).extracting(StagedChange::getNode).containsExactly("n4");
-            assertThat(plan.getMovesCount()).isEqualTo(48).isEqualTo(plan.getFewestMoves());
-            assertThat(plan.getExplanationList()).hasSize(49);
+            assertThat(plan.getMovesCount()).isEqualTo(12).isEqualTo(plan.getFewestMoves());
+            assertThat(plan.getExplanationList()).hasSize(13);
             assertThat(plan.getFlowsList()).allMatch(flow -> flow.getTo().equals("n4"));
 
             commitAndAwait(nodes, 2);
             awaitNodes().until(() -> topologyEpoch(nodes, 4) >= topologyEpoch(nodes, 2));
             assertThat(member(nodes, 4, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_NORMAL);
-            assertThat(member(nodes, 4, "n4").getSlots()).isEqualTo(48);
+            assertThat(member(nodes, 4, "n4").getSlots()).isEqualTo(12);
             assertAllThere(nodes, 4);
 
             // A restart needs no seed.

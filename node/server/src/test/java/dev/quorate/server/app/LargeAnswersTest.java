@@ -13,6 +13,7 @@ import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.server.TestSize;
 import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -33,11 +34,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Three nodes that are asked for many times the bytes that they may hold. */
+@Isolated("its load takes all processors, and nodes that are starved further find each other silent")
 class LargeAnswersTest {
     private static final int SIBLINGS = 32;
-    private static final int IN_FLIGHT = 600;
+
+    /** For each node. The answers to 50 fill its limit. */
+    private static final int IN_FLIGHT = TestSize.of(150, 600);
+
     private static final InspectKeyRequest INSPECT = InspectKeyRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("large"))
             .build();
@@ -58,7 +64,6 @@ class LargeAnswersTest {
             for (int i = 0; i < SIBLINGS; i++) {
                 put(kv, "large", 10_000, context);
             }
-            // A founding node answers reads after an exchange with each of the others.
             for (String key : List.of("small", "large")) {
                 GetRequest all = get(key).toBuilder()
                         .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))

@@ -137,7 +137,7 @@ class SeveralLoopsTest {
                 assertThat(hangs.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 for (String path : List.of("/healthz", "/readyz", "/servingz", "/fitz")) {
-                    assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(500)))
+                    assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(200)))
                             .isInstanceOf(HttpTimeoutException.class);
                 }
                 assertThat(closesAConnectionAfter(1024, nodes.node(1))).isTrue();

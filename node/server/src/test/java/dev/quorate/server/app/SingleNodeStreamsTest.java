@@ -12,6 +12,7 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.server.TestSize;
 import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ class SingleNodeStreamsTest extends SingleNodeFixture {
     void aPipelineGreetsAndAnswersEveryOperationById() throws Exception {
         Pipeline pipeline = new Pipeline();
         // More than a stream may have under way.
-        int operations = 6_000;
+        int operations = TestSize.of(6_000, 20_000);
         for (int first = 0; first < operations; first += 500) {
             PipelineRequest.Builder batch = PipelineRequest.newBuilder();
             for (int id = first; id < first + 500; id++) {

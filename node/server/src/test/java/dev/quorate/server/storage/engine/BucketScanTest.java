@@ -19,6 +19,7 @@ import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.StorageConfig.ReadMode;
 import dev.quorate.server.storage.runs.Pace;
@@ -85,7 +86,7 @@ class BucketScanTest {
             if (inRuns) {
                 host.withRuns();
             }
-            for (int round = 0; round < 100; round++) {
+            for (int round = 0; round < TestSize.of(30, 100); round++) {
                 WriteBatch batch = new WriteBatch();
                 // Some runs have mostly keys of the small buckets, and so no lists.
                 for (int number : random.ints(

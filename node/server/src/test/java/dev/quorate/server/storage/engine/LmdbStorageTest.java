@@ -16,6 +16,7 @@ import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.storage.DirectoryInUseException;
@@ -520,7 +521,8 @@ class LmdbStorageTest {
     void deletionsMakeRoomForPuts() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMap(8 * MIB));
         record Round(int size, int deletedPart) {}
-        for (Round round : List.of(new Round(700, 1), new Round(3000, 1), new Round(3000, 2))) {
+        List<Round> rounds = List.of(new Round(700, 1), new Round(3000, 1), new Round(3000, 2));
+        for (Round round : rounds.subList(TestSize.of(1, 0), rounds.size())) {
             int keys = 0;
             // The flusher may make a little room at any moment: what counts is that a shortage is named, not when.
             String shortage = "";

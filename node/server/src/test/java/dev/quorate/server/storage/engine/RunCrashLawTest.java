@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.storage.runs.Merge;
 import dev.quorate.server.storage.runs.MergingCursor;
 import dev.quorate.server.storage.runs.Pace;
@@ -61,7 +62,7 @@ class RunCrashLawTest {
         Set<Integer> depths = new TreeSet<>();
         forEachSeed(SEEDS, seed -> {
             try (RunWorld world = new RunWorld(seed)) {
-                world.run(STEPS);
+                world.run(TestSize.of(STEPS / 2, STEPS));
                 steps.addAll(world.images.steps());
                 world.tables
                         .runs()

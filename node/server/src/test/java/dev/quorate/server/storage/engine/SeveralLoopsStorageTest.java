@@ -12,6 +12,7 @@ import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.TestLoop;
 import dev.quorate.testing.Patience;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Loops that write at the same time, over real files, with memory tables so small that checkpoints follow each other without a pause. */
 class SeveralLoopsStorageTest {
     private static final long SEED = Long.getLong("seed", System.nanoTime());
-    private static final int LIVES = Integer.getInteger("lives", 12);
+    private static final int LIVES = Integer.getInteger("lives", TestSize.of(4, 12));
     private static final int IN_FLIGHT = 8;
 
     private final List<TestLoop> loops = Stream.generate(TestLoop::new).limit(4).toList();

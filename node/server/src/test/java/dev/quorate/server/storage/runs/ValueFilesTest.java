@@ -6,6 +6,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.ScanBudget;
+import dev.quorate.server.TestSize;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -170,7 +171,7 @@ class ValueFilesTest {
     @Test
     void aTerabyteStaysWithinTheLimitOfFiles() {
         long tableBytes = 32 << 20;
-        int tables = 32_768;
+        int tables = TestSize.of(4 * ValuePolicy.HURRIED_FILES, 32_768);
         RunRange root = RunRange.EMPTY;
         long mergedBytes = 0;
         for (long lsn = 1; lsn <= tables; lsn++) {
@@ -193,7 +194,8 @@ class ValueFilesTest {
         }
 
         double writes = 1 + (double) mergedBytes / root.fileBytes();
-        System.out.printf(Locale.ROOT, "1 TiB of large records: %.1f writes of each%n", writes);
+        System.out.printf(
+                Locale.ROOT, "%d GiB of large records: %.1f writes of each%n", tables * tableBytes >> 30, writes);
         assertThat(writes).isLessThan(5);
     }
 
