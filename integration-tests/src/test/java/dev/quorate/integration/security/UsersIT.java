@@ -1,5 +1,6 @@
 package dev.quorate.integration.security;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
@@ -15,8 +17,8 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,7 +38,10 @@ final class UsersIT {
     @Test
     void anOpenClusterIsClosedAndATokenChangesUnderLoad(@TempDir Path folder) throws Exception {
         try (Cluster started = Cluster.start(
-                folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSettings("logging: {level: warn}\n"))) {
+                folder,
+                ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
+                        .inThisJvmExcept(1)
+                        .withSettings("logging: {level: warn}\n"))) {
             cluster = started;
             close();
             String shop = succeeds("user add shop --write default/eu- --read prices")
@@ -48,16 +53,17 @@ final class UsersIT {
 
             StringBuilder logs = new StringBuilder();
             cluster.nodes().forEach(node -> logs.append(node.logText()));
-            assertThat(logs.toString())
-                    .containsPattern("audit: \\{.*\"user\":\"root\".*RevokeToken.*\"result\":\"OK\"}")
-                    .doesNotContain(admin, shop, next, SECRET);
+            // Only a process obeys the level of its log.
+            assertThat(cluster.node(1).logText())
+                    .containsPattern("audit: \\{.*\"user\":\"root\".*RevokeToken.*\"result\":\"OK\"}");
+            assertThat(logs.toString()).doesNotContain(admin, shop, next, SECRET);
         }
     }
 
     private void close() {
         assertThat(fails(1, admin, "user ls")).contains("needs cluster level 4", "kvctl cluster upgrade");
         assertThat(succeeds("cluster upgrade --yes").err()).contains("disks, users, security", "kvctl user");
-        await().atMost(Duration.ofMinutes(1))
+        sparingly("all nodes have the level")
                 .until(() ->
                         cluster.nodes().stream().allMatch(node -> node.cluster().getLevel() >= 4));
         assertThat(succeeds("user ls").out()).containsPattern("anonymous +admin +-");
@@ -111,19 +117,22 @@ final class UsersIT {
             CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
                 while (running.get()) {
                     String key = "eu-" + SECRET + calls.incrementAndGet();
-                    client.bucket("default").put(key, SECRET.getBytes(StandardCharsets.UTF_8));
-                    client.bucket("default").get(key);
+                    Starvation.outlast(
+                            () -> client.bucket("default").put(key, SECRET.getBytes(StandardCharsets.UTF_8)));
+                    Starvation.outlast(() -> client.bucket("default").get(key));
                 }
             });
             Runnable someCalls = () -> {
                 long goal = calls.get() + 100;
-                await().atMost(Duration.ofMinutes(2)).until(() -> load.isDone() || calls.get() > goal);
+                await().until(() -> load.isDone() || calls.get() > goal);
             };
             someCalls.run();
             String next = succeeds("user token shop").out().strip();
             client.rotateToken(next);
             someCalls.run();
-            assertThat(succeeds("user token shop --revoke 1").out()).containsPattern("eu- +2 \\(");
+            assertThat(succeeds("user token shop --revoke 1 -e " + cluster.seeds(List.of(1)))
+                            .out())
+                    .containsPattern("eu- +2 \\(");
             someCalls.run();
             running.set(false);
             load.get();
@@ -142,7 +151,7 @@ final class UsersIT {
         assertThat(succeeds("user rm shop").err()).contains("n3 did not confirm");
         away.start();
 
-        await().atMost(Duration.ofMinutes(2))
+        sparingly("n3 serves")
                 .until(() ->
                         kvctl(admin, "get other -e " + away.clientAddress()).exitCode() == 0);
         assertThat(fails(7, shop, "get other -e " + away.clientAddress())).contains("TOKEN_UNKNOWN");
@@ -171,7 +180,7 @@ final class UsersIT {
     private Ended kvctl(String token, String line) {
 
         Map<String, String> environment =
-                new HashMap<>(Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"));
+                new HashMap<>(Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "30s"));
         if (!token.isEmpty()) {
             environment.put("KVCTL_TOKEN", token);
         }

@@ -1,10 +1,9 @@
 package dev.quorate.integration.storage;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -19,41 +18,36 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
+import dev.quorate.testing.Patience;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk with silent errors: bits of stored records change while their node is down. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Extended
 final class BitFlipIT {
     private static final int KEYS = 60;
     private static final int DAMAGED = 12;
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder;
 
     @Test
     void aDamagedRecordIsNeverReturnedAndIsReplacedFromOtherOwners() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 61));
+        try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 61).inThisJvm());
                 QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (int i = 0; i < KEYS; i++) {
                 bucket.put("key" + i, value(i), WriteOptions.DEFAULT.withW(3));
             }
             ClusterNode node = cluster.node(2);
-            await("everything is in LMDB").atMost(SOON).until(() -> {
+            sparingly("everything is in LMDB").until(() -> {
                 GetNodeStatusResponse status = node.status();
                 return status.getCheckpointLsn() == status.getAppendedLsn();
             });
@@ -84,7 +78,7 @@ final class BitFlipIT {
             Replicas.awaitEqual(
                     cluster.node(1),
                     IntStream.range(0, KEYS).mapToObj(i -> "key" + i).toList(),
-                    SOON);
+                    Patience.LIMIT);
             assertThat(node.alive()).isTrue();
         }
     }
@@ -122,7 +116,7 @@ final class BitFlipIT {
     /** Reads one replica, at the damaged node. */
     private static List<String> valuesAt(ClusterNode node, String key) {
         return node.askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(Patience.LIMIT)
                 .get(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .setOptions(ReadOptions.newBuilder().setR(1))

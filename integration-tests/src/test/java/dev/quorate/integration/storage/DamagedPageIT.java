@@ -1,5 +1,6 @@
 package dev.quorate.integration.storage;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,8 +9,6 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.cluster.SeededCluster;
-import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A page with records reads as zeros. All values are so small that a block has one page. */
-@EnabledOnOs(OS.LINUX)
 @ExtendWith(NodeLogs.class)
 class DamagedPageIT {
     private static final int KEYS = 300;
@@ -47,29 +45,39 @@ class DamagedPageIT {
     @TempDir
     private Path folder;
 
+    private Cluster cluster;
+
+    /** With the usual size and age of a memory table, so that one run gets all keys. */
+    private static ClusterPlan plan(int nodes) {
+        return ClusterPlan.of(nodes, 62)
+                .inThisJvm()
+                .withSlots(16)
+                .withStorage(
+                        Path.of("data"), "{dir: %s, logSegment: 8MiB, logQueue: 1MiB, reserve: 0B, reservePercent: 0}");
+    }
+
     @Test
     void aNodeRepairsTheBlockFromTheOtherReplicasWhileClientsGoOn() throws Exception {
-        try (SeededCluster cluster = new SeededCluster(folder, 3)) {
-            cluster.found();
-            SeededNode sound = cluster.nodes.get(0);
-            SeededNode node = cluster.nodes.get(1);
-            await().atMost(SeededCluster.PATIENCE).untilAsserted(() -> cluster.succeeds(sound, FILL + " --w 3"));
-            node.shutDown();
-            RecordFiles.zeroPagesOfRunsWith(node.data(), LOST);
-            cluster.start(node);
-            cluster.awaitHealthy();
+        try (Cluster started = Cluster.start(folder, plan(3))) {
+            cluster = started;
+            ClusterNode sound = cluster.node(1);
+            ClusterNode node = cluster.node(2);
+            sparingly("all replicas have the keys").untilAsserted(() -> succeeds(sound, FILL + " --w 3"));
+            assertThat(node.stop()).isZero();
+            RecordFiles.zeroPagesOfRunsWith(data(node), LOST);
+            restart(node);
 
             ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
             try {
                 Callable<Void> client = () -> {
-                    await().pollInSameThread().atMost(SeededCluster.PATIENCE).until(() -> {
+                    sparingly("the block is repaired").pollInSameThread().until(() -> {
                         // This asks each replica, whichever answers the get.
-                        cluster.kvctl(sound, "key inspect unlucky");
-                        Ended get = cluster.kvctl(node, "get unlucky --r 1");
+                        kvctl(sound, "key inspect unlucky");
+                        Ended get = kvctl(node, "get unlucky --r 1");
                         assertThat(get.exitCode()).as("never absent").isNotEqualTo(4);
-                        return cluster.kvctl(node, "put busy meanwhile").exitCode() == 0
+                        return kvctl(node, "put busy meanwhile").exitCode() == 0
                                 && get.said().contains(LOST)
-                                && cluster.metric(node, "spans_erased_total") > 0;
+                                && node.metric("spans_erased_total") > 0;
                     });
                     return null;
                 };
@@ -79,15 +87,14 @@ class DamagedPageIT {
             } finally {
                 clients.shutdownNow();
             }
-            await().atMost(SeededCluster.PATIENCE).untilAsserted(() -> cluster.succeeds(sound, "repair status"));
-            node.awaitLine("replaced the damaged file");
-            assertThat(node.log()).contains(".run is damaged");
+            sparingly("no repair is left").untilAsserted(() -> succeeds(sound, "repair status"));
+            await().untilAsserted(() -> assertThat(node.logText()).contains("replaced the damaged file"));
+            assertThat(node.logText()).contains(".run is damaged");
 
-            sound.kill();
-            cluster.nodes.get(2).kill();
-            await("the repaired node alone has every key")
-                    .atMost(SeededCluster.PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.succeeds(node, "scan --r 1")
+            sound.stop();
+            cluster.node(3).stop();
+            sparingly("the repaired node alone has every key")
+                    .untilAsserted(() -> assertThat(succeeds(node, "scan --r 1")
                                     .lines()
                                     .filter(line -> line.matches("(k[0-9]+|unlucky)\\b.*")))
                             .hasSize(KEYS + 1));
@@ -95,58 +102,56 @@ class DamagedPageIT {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void theOnlyNodeGoesOnAndReportsTheKeysUntilTheirLossIsAccepted() throws Exception {
-        try (SeededCluster cluster = new SeededCluster(folder, 1)) {
-            cluster.found();
-            SeededNode node = cluster.nodes.get(0);
-            assertThat(cluster.metric(node, "scaling_needed_nodes")).isOne();
-            cluster.succeeds(node, FILL);
-            cluster.succeeds(node, "bucket set default --changes 1h");
+        try (Cluster started = Cluster.start(folder, plan(1))) {
+            cluster = started;
+            ClusterNode node = cluster.node(1);
+            assertThat(node.metric("scaling_needed_nodes")).isOne();
+            succeeds(node, FILL);
+            succeeds(node, "bucket set default --changes 1h");
             String watch = "watch --until-complete --cursor-file " + folder.resolve("cursor");
-            cluster.succeeds(node, watch);
-            assertThat(cluster.succeeds(node, "repair accept-loss n1")).contains("no lost keys");
-            cluster.succeeds(node, "backup create " + folder.resolve("sound"));
-            node.shutDown();
-            RecordFiles.zeroPagesOfRunsWith(node.data(), LOST);
-            cluster.start(node);
-            cluster.awaitHealthy();
+            succeeds(node, watch);
+            assertThat(succeeds(node, "repair accept-loss n1")).contains("no lost keys");
+            succeeds(node, "backup create " + folder.resolve("sound"));
+            assertThat(node.stop()).isZero();
+            node.moveIntoAProcess();
+            RecordFiles.zeroPagesOfRunsWith(data(node), LOST);
+            restart(node);
 
-            assertIsDamaged(cluster, node);
-            await().atMost(SeededCluster.PATIENCE).until(() -> cluster.metric(node, "spans_erased_total") > 0);
+            assertIsDamaged(node);
+            sparingly("the damaged keys are erased").until(() -> node.metric("spans_erased_total") > 0);
             node.kill();
-            node.awaitEnd();
-            cluster.start(node);
-            cluster.awaitHealthy();
-            assertIsDamaged(cluster, node);
-            assertBlockedCommandsNameTheCure(cluster, node);
-            assertThat(cluster.kvctl(node, "cluster status").said())
+            restart(node);
+            assertIsDamaged(node);
+            assertBlockedCommandsNameTheCure(node);
+            assertThat(kvctl(node, "cluster status").said())
                     .contains("lost keys, see below", "kvctl repair accept-loss n1");
-            Ended status = cluster.kvctl(node, "repair status");
+            Ended status = kvctl(node, "repair status");
             assertThat(status.exitCode()).isEqualTo(5);
             assertThat(status.said()).contains("of bucket default", "kvctl repair accept-loss n1");
-            assertThat(cluster.kvctl(node, "repair accept-loss n1").said()).contains("nothing was changed", "--yes");
-            assertThat(cluster.kvctl(node, "repair accept-loss n9 --yes").exitCode())
-                    .isEqualTo(2);
+            assertThat(kvctl(node, "repair accept-loss n1").said()).contains("nothing was changed", "--yes");
+            assertThat(kvctl(node, "repair accept-loss n9 --yes").exitCode()).isEqualTo(2);
 
-            cluster.succeeds(node, watch);
-            assertThat(cluster.succeeds(node, "repair accept-loss n1 --yes")).contains("has given up");
-            assertThat(cluster.kvctl(node, watch).said()).contains("lost keys", "begin again with --existing");
-            cluster.succeeds(node, "repair status");
-            assertThat(cluster.kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
-            assertThat(cluster.succeeds(node, "scan").lines()).hasSizeGreaterThan(KEYS * 3 / 4);
-            cluster.succeeds(node, "backup restore " + folder.resolve("sound") + " --bucket default --as earlier");
-            cluster.succeeds(node, "bucket copy earlier default --undelete");
-            assertThat(cluster.succeeds(node, "get unlucky")).contains(LOST);
-            assertThat(cluster.succeeds(node, "scan").lines().filter(line -> line.matches("k[0-9]+\\b.*")))
+            succeeds(node, watch);
+            assertThat(succeeds(node, "repair accept-loss n1 --yes")).contains("has given up");
+            assertThat(kvctl(node, watch).said()).contains("lost keys", "begin again with --existing");
+            succeeds(node, "repair status");
+            assertThat(kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
+            assertThat(succeeds(node, "scan").lines()).hasSizeGreaterThan(KEYS * 3 / 4);
+            succeeds(node, "backup restore " + folder.resolve("sound") + " --bucket default --as earlier");
+            succeeds(node, "bucket copy earlier default --undelete");
+            assertThat(succeeds(node, "get unlucky")).contains(LOST);
+            assertThat(succeeds(node, "scan").lines().filter(line -> line.matches("k[0-9]+\\b.*")))
                     .hasSize(KEYS);
-            assertThat(cluster.succeeds(node, "cluster status")).doesNotContain("lost");
-            endsAtAnUnreadablePageAndIsSalvaged(cluster, node);
+            assertThat(succeeds(node, "cluster status")).doesNotContain("lost");
+            endsAtAnUnreadablePageAndIsSalvaged(node);
         }
     }
 
-    private void assertBlockedCommandsNameTheCure(SeededCluster cluster, SeededNode node) throws IOException {
+    private void assertBlockedCommandsNameTheCure(ClusterNode node) throws IOException {
         Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"key\":\"unlucky\",\"value\":\"new\"}\n");
-        cluster.succeeds(node, "bucket create copy");
+        succeeds(node, "bucket create copy");
         for (String command : List.of(
                 "put unlucky new",
                 "del unlucky",
@@ -160,49 +165,53 @@ class DamagedPageIT {
                 "bucket copy default copy",
                 "del --prefix unlucky --yes",
                 "watch --existing --until-complete")) {
-            Ended blocked = cluster.kvctl(node, command);
+            Ended blocked = kvctl(node, command);
             assertThat(blocked.exitCode()).as("%s", blocked).isIn(1, 9);
             assertThat(blocked.said()).as(command).contains("kvctl repair accept-loss");
         }
-        assertThat(cluster.succeeds(node, "key inspect unlucky")).contains("kvctl repair accept-loss n1");
+        assertThat(succeeds(node, "key inspect unlucky")).contains("kvctl repair accept-loss n1");
     }
 
     /** A file that is shortened under its map stands for a bad sector: the system signals both alike. */
-    private static void endsAtAnUnreadablePageAndIsSalvaged(SeededCluster cluster, SeededNode node) throws Exception {
-        cluster.succeeds(node, "node compact");
-        RecordFiles.shortenRuns(node.data());
-        cluster.kvctl(node, "get unlucky");
-        node.awaitLine("cannot deliver a page");
+    private void endsAtAnUnreadablePageAndIsSalvaged(ClusterNode node) throws Exception {
+        succeeds(node, "node compact");
+        RecordFiles.shortenRuns(data(node));
+        kvctl(node, "get unlucky");
+        await().untilAsserted(() -> assertThat(node.logText()).contains("cannot deliver a page"));
         assertThat(node.awaitEnd()).isOne();
 
-        cluster.start(node, "--salvage");
-        cluster.awaitHealthy();
-        assertIsDamaged(cluster, node);
-        await().atMost(SeededCluster.PATIENCE).untilAsserted(() -> {
-            cluster.succeeds(node, "repair accept-loss n1 --yes");
-            assertThat(cluster.kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
+        node.launchedBy("sh", "-c", "exec \"$@\" --salvage", "sh");
+        restart(node);
+        assertIsDamaged(node);
+        sparingly("the loss is accepted").untilAsserted(() -> {
+            succeeds(node, "repair accept-loss n1 --yes");
+            assertThat(kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
         });
     }
 
-    private static void assertIsDamaged(SeededCluster cluster, SeededNode node) {
-        Ended get = cluster.kvctl(node, "get unlucky");
+    private void assertIsDamaged(ClusterNode node) {
+        Ended get = kvctl(node, "get unlucky");
         assertThat(get.exitCode()).as("neither found nor absent").isNotIn(0, 4);
         assertThat(get.said()).contains("damaged record", "kvctl repair status");
     }
 
     /** Below the level of runs the records are in LMDB's main file, which a node cannot repair. */
     @Test
+    @EnabledOnOs(OS.LINUX)
     void aNodeWithoutRunsEndsWithAdvice() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(1, 62))) {
-            ClusterNode node = cluster.node(1);
-            assertThat(kvctl(cluster, FILL).exitCode()).isZero();
+        try (Cluster plaintext =
+                Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(1, 62).inThisJvm())) {
+            ClusterNode node = plaintext.node(1);
+            assertThat(inPlaintext(node, FILL).exitCode()).isZero();
             assertThat(node.stop()).isZero();
-            RecordFiles.zeroPagesWith(node.folder().resolve("data"), LOST);
+            node.moveIntoAProcess();
+            RecordFiles.zeroPagesWith(data(node), LOST);
 
             // A search gets an error code.
             assertEndsWithAdvice(
                     node,
-                    () -> assertThat(kvctl(cluster, "--timeout 3s get unlucky").exitCode())
+                    () -> assertThat(inPlaintext(node, "--timeout 3s get unlucky")
+                                    .exitCode())
                             .as("neither found nor absent")
                             .isNotIn(0, 4));
             // The cursor of the conversion fails an assertion in native code.
@@ -215,22 +224,40 @@ class DamagedPageIT {
     private static void assertEndsWithAdvice(ClusterNode node, Runnable request) throws Exception {
         int logged = node.logText().length();
         node.start();
-        await().atMost(SeededCluster.PATIENCE)
-                .ignoreException(StatusRuntimeException.class)
-                .until(() -> {
-                    if (node.alive() && node.logText().substring(logged).contains(" ready client=")) {
-                        request.run();
-                    }
-                    return !node.alive();
-                });
+        sparingly("the node ends").ignoreException(StatusRuntimeException.class).until(() -> {
+            if (node.alive() && node.logText().substring(logged).contains(" ready client=")) {
+                request.run();
+            }
+            return !node.alive();
+        });
         assertThat(node.awaitEnd()).as(node::logTail).isOne();
         assertThat(node.logText().substring(logged))
                 .contains("data.mdb is damaged", DamageAdvice.START_EMPTY)
                 .doesNotContain("\tat ");
     }
 
-    private Ended kvctl(Cluster cluster, String words) {
+    private void restart(ClusterNode node) throws IOException {
+        node.start();
+        cluster.awaitReady();
+        sparingly("no node recovers").until(() -> cluster.sum("recovering_slots") == 0);
+    }
+
+    private static Path data(ClusterNode node) {
+        return node.folder().resolve("data");
+    }
+
+    private Ended kvctl(ClusterNode node, String words) {
+        return cluster.operator().kvctl(node.clientAddress(), words.split(" "));
+    }
+
+    private String succeeds(ClusterNode node, String words) {
+        return cluster.operator()
+                .succeeds(node.clientAddress(), words.split(" "))
+                .said();
+    }
+
+    private Ended inPlaintext(ClusterNode node, String words) {
         return InProcessKvctl.run(
-                folder, Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"), words.split(" "));
+                folder, Map.of("KVCTL_ENDPOINTS", node.clientAddress(), "KVCTL_TIMEOUT", "30s"), words.split(" "));
     }
 }

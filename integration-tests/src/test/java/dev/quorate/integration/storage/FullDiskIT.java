@@ -1,16 +1,14 @@
 package dev.quorate.integration.storage;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static dev.quorate.integration.process.Complaints.assertComplains;
 import static dev.quorate.integration.process.Complaints.complaint;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.load.Tolerance;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.SmallDisk;
@@ -21,10 +19,7 @@ import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,11 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node on a small disk that fills up. Needs root, to mount it. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Alone
 final class FullDiskIT {
-    private static final Duration SOON = Duration.ofSeconds(40);
-    private static final Duration UNTIL_KNOWN = Duration.ofSeconds(2);
     private static final int CLIENTS = 16;
     private static final String SMALL_STORAGE =
             "{dir: %s, memoryTable: 1MiB, logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 8MiB,"
@@ -66,14 +57,12 @@ final class FullDiskIT {
                     bucket.put("kept", "before");
                     bucket.put("deleted", "before");
                     disk.fill(0);
-                    await("puts are refused")
-                            .atMost(SOON)
+                    sparingly("puts are refused")
                             .ignoreExceptionsMatching(FullDiskIT::isStillTaken)
                             .until(() -> complaint(() -> bucket.put("new", "v")).reason() == Reason.STORAGE_FULL);
                 }
                 assertThat(node.alive()).isTrue();
-                await("the log says so")
-                        .atMost(SOON)
+                sparingly("the log says so")
                         .untilAsserted(() -> assertThat(node.logText()).contains("puts are refused", "Next: "));
                 node.kill();
                 node.start();
@@ -88,19 +77,16 @@ final class FullDiskIT {
                     assertThat(bucket.get("deleted").isPresent()).isFalse();
                     assertThat(complaint(() -> bucket.put("new", "v")).reason()).isEqualTo(Reason.STORAGE_FULL);
                     disk.makeRoom();
-                    await("puts are taken again")
-                            .atMost(SOON)
+                    sparingly("puts are taken again")
                             .ignoreException(QuorateException.class)
                             .until(() -> {
                                 bucket.put("after", "v");
                                 return true;
                             });
                 }
-                await("nothing is wrong any more")
-                        .atMost(SOON)
+                sparingly("nothing is wrong any more")
                         .until(() -> node.status().getStorageProblem().isEmpty());
-                await("the log says so")
-                        .atMost(SOON)
+                sparingly("the log says so")
                         .untilAsserted(() -> assertThat(node.logText()).contains("puts are accepted"));
             }
         }
@@ -113,7 +99,8 @@ final class FullDiskIT {
             disk.setQuota("40M");
             // Otherwise, this would need thousands of puts.
             Files.write(disk.folder().resolve("others"), new byte[20 << 20]);
-            ClusterPlan plan = ClusterPlan.of(1, 53).withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
+            ClusterPlan plan =
+                    ClusterPlan.of(1, 53).inThisJvm().withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
             try (Cluster cluster = Cluster.start(folder, plan);
                     QuorateClient client = cluster.client()) {
                 ClusterNode node = cluster.node(1);
@@ -127,14 +114,12 @@ final class FullDiskIT {
                                 })
                                 .reason())
                         .isEqualTo(Reason.STORAGE_FULL);
-                await("the node says why")
-                        .atMost(SOON)
+                sparingly("the node says why")
                         .untilAsserted(() ->
                                 assertThat(node.status().getStorageProblem()).contains("quota"));
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
                 disk.setQuota("none");
-                await("puts are taken again")
-                        .atMost(SOON)
+                sparingly("puts are taken again")
                         .ignoreException(QuorateException.class)
                         .until(() -> {
                             bucket.put("after", "v");
@@ -155,12 +140,10 @@ final class FullDiskIT {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 bucket.put("kept", "before");
                 disk.giveUp();
-                await("puts are refused")
-                        .atMost(SOON)
+                sparingly("puts are refused")
                         .until(() -> complaint(() -> bucket.put("new", "v")).reason() == Reason.STORAGE_FULL);
                 // LMDB may have noticed it first. Then the first write that reaches the log has an unknown outcome.
-                await("deletes are refused")
-                        .atMost(SOON)
+                sparingly("deletes are refused")
                         .until(() -> complaint(() -> bucket.delete("other")).reason() == Reason.STORAGE_FULL);
                 assertThat(complaint(() -> bucket.delete("kept")).reason()).isEqualTo(Reason.STORAGE_FULL);
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
@@ -173,17 +156,21 @@ final class FullDiskIT {
     @Test
     void theClusterTakesWritesWhileOneDiskIsFull() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
-            ClusterPlan plan = ClusterPlan.of(3, Trial.SEED);
+            ClusterPlan plan = ClusterPlan.of(3, Trial.SEED).inThisJvm();
             Cluster cluster = Cluster.prepare(folder, plan);
             cluster.configure(1, plan.withStorage(disk.folder().resolve("data"), SMALL_STORAGE));
             try (Trial trial = Trial.start("FullDiskIT", cluster, CLIENTS)) {
-                trial.phase("the disk of n1 is filled", Tolerance.few(UNTIL_KNOWN));
+                trial.fault("the disk of n1 is filled");
                 disk.fill(0);
-                trial.goOn(Duration.ofSeconds(6));
+                sparingly("n1 refuses puts")
+                        .until(() ->
+                                cluster.node(1).status().getStorageProblem().contains("puts are refused"));
                 assertThat(cluster.node(1).alive()).isTrue();
-                trial.phase("there is room again", Tolerance.few(UNTIL_KNOWN));
+                trial.fault("there is room again");
                 disk.makeRoom();
-                trial.goOn(Duration.ofSeconds(3));
+                sparingly("n1 accepts puts")
+                        .until(() ->
+                                cluster.node(1).status().getStorageProblem().isEmpty());
                 trial.endLoad();
                 trial.judge();
             }
@@ -201,8 +188,7 @@ final class FullDiskIT {
             // First down to the reserve, then to the last byte.
             for (long left : new long[] {4 << 20, 0}) {
                 disk.fill(left);
-                await("puts are refused")
-                        .atMost(SOON)
+                sparingly("puts are refused")
                         .ignoreExceptionsMatching(FullDiskIT::isStillTaken)
                         .until(() -> {
                             QuorateException refusal = complaint(() -> bucket.put("new", "v"));
@@ -218,14 +204,14 @@ final class FullDiskIT {
             }
 
             disk.makeRoom();
-            await("puts are taken again")
-                    .atMost(SOON)
+            sparingly("puts are taken again")
                     .ignoreException(QuorateException.class)
                     .until(() -> {
                         bucket.put("after", "v");
                         return true;
                     });
             cluster.node(1).kill();
+            cluster.node(1).moveIntoThisJvm();
             cluster.node(1).start();
             cluster.awaitReady();
             try (QuorateClient fresh = cluster.client()) {

@@ -47,7 +47,7 @@ final class RetentionIT {
 
     @Test
     void tombstonesAndTheLogOfChangesGoOnlyAfterTheRetention(@TempDir Path folder) throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 141));
+        try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 141).inThisJvm());
                 QuorateClient client = cluster.authorize(QuorateClient.builder())
                         .seeds(cluster.seeds())
                         .requestTimeout(QuorateClient.LONGEST_TIMEOUT)

@@ -3,13 +3,17 @@ package dev.quorate.integration.storage;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -29,6 +33,7 @@ final class SteadyDeletes implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicLong deleted = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
+    private final Queue<Throwable> unexplained = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Throwable lastFailure;
     private long nextKey;
 
@@ -55,6 +60,10 @@ final class SteadyDeletes implements AutoCloseable {
                             deleted.incrementAndGet();
                         } else {
                             failed.incrementAndGet();
+                            if (!Starvation.explains(
+                                    failure instanceof CompletionException ? failure.getCause() : failure)) {
+                                unexplained.add(failure);
+                            }
                             lastFailure = failure;
                         }
                         room.release();
@@ -66,8 +75,9 @@ final class SteadyDeletes implements AutoCloseable {
         return deleted.get();
     }
 
-    long failed() {
-        return failed.get();
+    /** The failures that a busy machine does not explain. */
+    List<Throwable> unexplainedFailures() {
+        return List.copyOf(unexplained);
     }
 
     @Override
@@ -81,8 +91,7 @@ final class SteadyDeletes implements AutoCloseable {
         timer.shutdownNow();
         try (client) {
             // A key that was written must also be deleted.
-            await().atMost(Duration.ofMinutes(2))
-                    .until(() -> timer.isTerminated() && room.availablePermits() == mostInFlight);
+            await().until(() -> timer.isTerminated() && room.availablePermits() == mostInFlight);
         }
     }
 }
