@@ -7,7 +7,9 @@ import dev.quorate.benchmarks.load.KeyDistribution;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.OpenLoop;
-import dev.quorate.benchmarks.load.Recording;
+import dev.quorate.benchmarks.load.Slices;
+import dev.quorate.benchmarks.load.Slices.Slice;
+import dev.quorate.benchmarks.load.Slices.WhenLate;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Work;
 import dev.quorate.cli.dev.LocalCluster;
@@ -43,7 +45,6 @@ final class OutageTrial {
      */
     record Plan(Fault fault, double rate, long keys, Duration quiet, Duration away, Duration patience, int sample) {}
 
-    private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String[] NOT_CAUGHT_UP = {"hints", "recovering_slots"};
     private static final String[] REPAIR_BYTES = {"peer_hint_bytes_total", "peer_anti_entropy_bytes_total"};
     private static final long POLL_MILLIS = 500;
@@ -70,7 +71,7 @@ final class OutageTrial {
         beganNanos = System.nanoTime();
         load.start();
         try {
-            measure(Stage.BEGIN, load, Duration.ofNanos(SLICE_NANOS));
+            measure(Stage.BEGIN, load, Duration.ofSeconds(1));
             measure(Stage.QUIET, load, plan.quiet());
             ClusterFile.Node victim = running.nodes().get(running.nodes().size() - 1);
             double bytesBefore = repairBytes();
@@ -163,21 +164,17 @@ final class OutageTrial {
 
     /** For one second at least. One second follows the other without a gap: what happens while we ask the nodes counts too. */
     private void measure(Stage stage, Load load, Predicate<NodeMetrics> goOn) throws InterruptedException {
-        int slices = 0;
-        long beginNanos = System.nanoTime();
+        Slices slices = Slices.seconds(load, WhenLate.CATCH_UP);
         long giveUpAtNanos =
-                beginNanos + plan.away().toNanos() + plan.patience().toNanos();
+                System.nanoTime() + plan.away().toNanos() + plan.patience().toNanos();
         NodeMetrics metrics;
         do {
-            long sliceEndNanos = beginNanos + ++slices * SLICE_NANOS;
-            TimeUnit.NANOSECONDS.sleep(Math.max(0, sliceEndNanos - System.nanoTime()));
-            Recording.Interval interval = load.recording().take();
-            long nowNanos = System.nanoTime();
+            Slice slice = slices.next();
             metrics = running.metrics();
             timeline.add(new OutageSecond(
                     stage,
-                    (nowNanos - beganNanos) / 1e9,
-                    interval,
+                    slice.secondsAfter(beganNanos),
+                    slice.load(),
                     Math.round(metrics.sum("hints")),
                     OutageSecond.cpuMicrosOf(running.nodes())));
             if (System.nanoTime() > giveUpAtNanos) {

@@ -8,6 +8,9 @@ import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.OpenLoop;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.load.ServerProcesses;
+import dev.quorate.benchmarks.load.Slices;
+import dev.quorate.benchmarks.load.Slices.Slice;
+import dev.quorate.benchmarks.load.Slices.WhenLate;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.report.Latencies;
@@ -17,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** Offers a cluster many times its maximum load, and measures what it answers, what it refuses, and how soon it recovers. */
@@ -30,8 +33,6 @@ final class OverloadTrial {
         DRAIN,
         AFTER
     }
-
-    private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ServerProcesses servers;
     private final Target target;
@@ -57,52 +58,30 @@ final class OverloadTrial {
                 target, Work.random(Mix.half(), keys, phase.ordinal() + 1), operationsPerSecond, mostInFlight);
         load.start();
         try {
-            long beginNanos = System.nanoTime();
-            Slices slices = new Slices(load, beginNanos);
-            for (int i = 1; slices.lastNanos - beginNanos < duration.toNanos(); i++) {
-                TimeUnit.NANOSECONDS.sleep(Math.max(0, beginNanos + i * SLICE_NANOS - System.nanoTime()));
-                slices.take(phase);
+            Slices slices = Slices.seconds(load, WhenLate.CATCH_UP);
+            LongSupplier serversMicros = Slices.growthOf(servers::cpuMicros);
+            LongSupplier clientMicros = Slices.growthOf(() -> Measurement.clientCpuNanos() / 1000);
+            while (slices.recorded().compareTo(duration) < 0) {
+                add(phase, slices.next(), serversMicros.getAsLong(), clientMicros.getAsLong());
             }
             load.stop();
             if (phase == Phase.OVERLOAD) {
-                slices.take(Phase.DRAIN);
+                add(Phase.DRAIN, slices.cut(), serversMicros.getAsLong(), clientMicros.getAsLong());
             }
         } finally {
             load.stop();
         }
     }
 
-    /** Cuts the time of a load into intervals without gaps. */
-    private final class Slices {
-        private final Load load;
-
-        private long lastNanos;
-        private long serversLastMicros = servers.cpuMicros();
-        private long clientLastMicros = Measurement.clientCpuNanos() / 1000;
-
-        Slices(Load load, long beginNanos) {
-            this.load = load;
-
-            this.lastNanos = beginNanos;
-        }
-
-        void take(Phase phase) {
-            Recording.Interval interval = load.recording().take();
-            long nowNanos = System.nanoTime();
-            long serversNowMicros = servers.cpuMicros();
-            long clientNowMicros = Measurement.clientCpuNanos() / 1000;
-            seconds.add(new OverloadSecond(
-                    phase,
-                    (nowNanos - beganNanos) / 1e9,
-                    (nowNanos - lastNanos) / 1e9,
-                    interval,
-                    servers.residentBytes(),
-                    serversNowMicros - serversLastMicros,
-                    clientNowMicros - clientLastMicros));
-            lastNanos = nowNanos;
-            serversLastMicros = serversNowMicros;
-            clientLastMicros = clientNowMicros;
-        }
+    private void add(Phase phase, Slice slice, long serversMicros, long clientMicros) {
+        seconds.add(new OverloadSecond(
+                phase,
+                slice.secondsAfter(beganNanos),
+                slice.seconds(),
+                slice.load(),
+                servers.residentBytes(),
+                serversMicros,
+                clientMicros));
     }
 
     /** All seconds of a trial. */

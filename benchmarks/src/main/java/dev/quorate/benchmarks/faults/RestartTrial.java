@@ -3,6 +3,9 @@ package dev.quorate.benchmarks.faults;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.faults.OutageSecond.Stage;
 import dev.quorate.benchmarks.load.Load;
+import dev.quorate.benchmarks.load.Slices;
+import dev.quorate.benchmarks.load.Slices.Slice;
+import dev.quorate.benchmarks.load.Slices.WhenLate;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -12,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 
 /** Restarts nodes with the steps of docs/operations.md, and records each second of a running load. It reads no metrics, which would add load. */
 final class RestartTrial {
@@ -56,13 +58,14 @@ final class RestartTrial {
         operator.setDaemon(true);
         operator.start();
         List<OutageSecond> seconds = new ArrayList<>();
+        Slices slices = Slices.seconds(load, WhenLate.MERGE);
         try {
             do {
-                TimeUnit.SECONDS.sleep(1);
+                Slice slice = slices.next();
                 seconds.add(new OutageSecond(
                         stage,
-                        (System.nanoTime() - beganNanos) / 1e9,
-                        load.recording().take(),
+                        slice.secondsAfter(beganNanos),
+                        slice.load(),
                         OutageSecond.NOT_COUNTED,
                         OutageSecond.cpuMicrosOf(running.nodes())));
             } while (!task.isDone() || seconds.size() < least.toSeconds());

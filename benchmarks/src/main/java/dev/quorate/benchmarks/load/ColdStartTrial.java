@@ -3,13 +3,14 @@ package dev.quorate.benchmarks.load;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import dev.quorate.benchmarks.load.ColdStart.Second;
+import dev.quorate.benchmarks.load.Slices.WhenLate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a fixed rate to fresh clusters from their first answer on. Only one runs at a time, since the compilers of an idle one would take the cores. */
@@ -108,22 +109,17 @@ public record ColdStartTrial(Duration duration, double rate, int starts, Consume
     private List<Second> atRate(Target client, ServerProcesses nodes, long seconds) throws InterruptedException {
         Load load = new OpenLoop(new Unfilled(client), Work.random(Mix.half(), KEYS, 1), rate);
         List<Second> taken = new ArrayList<>();
-        long cpuBefore = nodes.cpuMicros();
-        long compilersBefore = nodes.compilerCpuMicros();
-        long beganNanos = System.nanoTime();
+        LongSupplier cpuMicros = Slices.growthOf(nodes::cpuMicros);
+        LongSupplier compilerMicros = Slices.growthOf(nodes::compilerCpuMicros);
+        Slices slices = Slices.seconds(load, WhenLate.CATCH_UP);
         load.start();
-        for (long second = 1; second <= seconds; second++) {
-            TimeUnit.NANOSECONDS.sleep(beganNanos + TimeUnit.SECONDS.toNanos(second) - System.nanoTime());
-            Recording.Interval interval = load.recording().take();
-            long cpu = nodes.cpuMicros();
-            long compilers = nodes.compilerCpuMicros();
+        while (taken.size() < seconds) {
+            Recording.Interval interval = slices.next().load();
             taken.add(new Second(
                     interval.response(),
                     interval.failures(),
-                    cpu - cpuBefore,
-                    Math.max(0, compilers - compilersBefore)));
-            cpuBefore = cpu;
-            compilersBefore = compilers;
+                    cpuMicros.getAsLong(),
+                    Math.max(0, compilerMicros.getAsLong())));
         }
         load.stop();
         return taken;

@@ -7,6 +7,8 @@ import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Recording.Interval;
+import dev.quorate.benchmarks.load.Slices;
+import dev.quorate.benchmarks.load.Slices.WhenLate;
 import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.Json;
@@ -14,7 +16,6 @@ import dev.quorate.cli.terminal.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -80,9 +81,10 @@ final class LargeGroupTrial {
         traffic = metric;
         trafficBytes = cluster.metrics().sum(traffic);
         others.recording().forget();
+        Slices slices = Slices.seconds(others, WhenLate.MERGE);
         List<Second> seconds = new ArrayList<>();
         do {
-            seconds.add(nextSecond());
+            seconds.add(nextSecond(slices));
         } while (seconds.size() < calm.toSeconds());
         return seconds;
     }
@@ -91,10 +93,11 @@ final class LargeGroupTrial {
     private List<Second> untilCopied() throws InterruptedException {
         double enoughBytes = trafficBytes + groupBytes;
         List<Second> seconds = new ArrayList<>();
+        Slices slices = Slices.seconds(others, WhenLate.MERGE);
         double busiestBytes = 0;
         for (int calmInARow = 0; trafficBytes < enoughBytes || calmInARow < CALM_SECONDS; ) {
             trial.requirePatience(seconds.size(), "the group is not copied");
-            Second second = nextSecond();
+            Second second = nextSecond(slices);
             seconds.add(second);
             busiestBytes = Math.max(busiestBytes, second.trafficBytes);
             calmInARow = second.trafficBytes * BUSY_PART < busiestBytes ? calmInARow + 1 : 0;
@@ -104,11 +107,11 @@ final class LargeGroupTrial {
         return seconds;
     }
 
-    private Second nextSecond() throws InterruptedException {
-        TimeUnit.SECONDS.sleep(1);
+    private Second nextSecond(Slices slices) throws InterruptedException {
+        slices.awaitEnd();
         double before = trafficBytes;
         trafficBytes = cluster.metrics().sum(traffic);
-        return new Second(others.recording().take(), trafficBytes - before);
+        return new Second(slices.cut().load(), trafficBytes - before);
     }
 
     private void add(String name, List<Second> before, List<Second> busy) throws InterruptedException {

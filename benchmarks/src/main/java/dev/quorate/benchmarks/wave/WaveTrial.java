@@ -3,6 +3,8 @@ package dev.quorate.benchmarks.wave;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.OpenLoop;
 import dev.quorate.benchmarks.load.Recording;
+import dev.quorate.benchmarks.load.Slices;
+import dev.quorate.benchmarks.load.Slices.WhenLate;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -74,19 +76,17 @@ public final class WaveTrial {
     }
 
     private void follow(OpenLoop load, ClusterSize first) throws InterruptedException {
-        long beganNanos = System.nanoTime();
-        int step = sampleSeconds();
+        // After a slow answer of the cluster, the samples that were missed are part of the next one.
+        Slices slices = new Slices(load, Duration.ofSeconds(sampleSeconds()), WhenLate.MERGE);
         double end = plan.wave().seconds();
         ClusterSize size = first;
         Recording.Interval minute = Recording.Interval.sum(Stream.of());
         double minuteFrom = 0;
         double from = 0;
         for (boolean over = false; !over; ) {
-            // After a slow answer of the cluster, the samples that were missed are part of this one.
-            double due = (Math.floor(secondsSince(beganNanos) / step + 0.2) + 1) * step;
-            TimeUnit.NANOSECONDS.sleep((long) ((due - secondsSince(beganNanos)) * 1e9));
+            slices.awaitEnd();
             size = look(size);
-            double to = secondsSince(beganNanos);
+            double to = slices.secondsSinceStart();
             over = to >= end
                     && (size.members() <= first.members()
                             || to >= end + plan.settle().toSeconds());
@@ -94,7 +94,7 @@ public final class WaveTrial {
                 // Operations that hang now must count too.
                 load.stop();
             }
-            Recording.Interval interval = load.recording().take();
+            Recording.Interval interval = slices.cut().load();
             samples.add(WaveSample.of(from, to, interval, size));
             minute = Recording.Interval.sum(Stream.of(minute, interval));
             from = to;
@@ -144,9 +144,5 @@ public final class WaveTrial {
             reads.start();
             reads.awaitEnd();
         }
-    }
-
-    private static double secondsSince(long nanos) {
-        return (System.nanoTime() - nanos) / 1e9;
     }
 }
