@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code ./kvctl} builds in a checkout, and when. Scripts stand in for Maven, Java and {@code nice}. */
+@StartsProcesses
 final class CheckoutLauncherTest {
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
 

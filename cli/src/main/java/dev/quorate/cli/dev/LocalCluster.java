@@ -92,10 +92,11 @@ public final class LocalCluster implements ProxiedNetwork {
         }
     }
 
-    /** Chooses ports and secrets and writes the files; starts nothing. */
+    /** Chooses ports and secrets and writes the files; starts nothing. The cluster lasts for one command, so it leaves the ports from 7400 on to others. */
     public static LocalCluster create(ClusterFolder folder, Shape shape, Path launcher, Consumer<String> progress)
             throws IOException {
-        return create(folder, shape, NodeConfiguration.single(shape.buckets()), launcher, progress);
+        List<Integer> ports = FreePorts.temporaryTriples(shape.nodes());
+        return create(folder, shape, ports, NodeConfiguration.single(shape.buckets()), launcher, progress);
     }
 
     static LocalCluster create(
@@ -115,9 +116,7 @@ public final class LocalCluster implements ProxiedNetwork {
      */
     static LocalCluster temporary(ClusterFolder folder, Shape shape, Path launcher, LongConsumer launched)
             throws IOException {
-        List<Integer> ports = FreePorts.temporaryTriples(shape.nodes());
-        LocalCluster cluster =
-                create(folder, shape, ports, NodeConfiguration.single(shape.buckets()), launcher, line -> {});
+        LocalCluster cluster = create(folder, shape, launcher, line -> {});
         cluster.launched = launched;
         return cluster;
     }

@@ -3,6 +3,7 @@ package dev.quorate.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 
+@StartsProcesses
 class FreePortsTest {
     @Test
     void portsAreTenApart() {
