@@ -18,12 +18,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Core only makes decisions: it has no access to the outside, and its packages depend only on lower levels. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
     private static final String CORE = "dev.quorate.core";
 
-    private static final JavaClasses CLASSES = ShippedClasses.beside(Shard.class);
+    /** Not static, so that its memory is free again after this class. */
+    private final JavaClasses shipped = ShippedClasses.beside(Shard.class);
 
     /**
      * A package may use itself and packages of lower levels. Packages on one level do not depend on each other: a
@@ -102,7 +105,7 @@ class ArchitectureTest {
                             || JDK_PACKAGES.contains(name)
                             || CRYPTO_PACKAGES.contains(name);
                 }))
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
@@ -115,12 +118,12 @@ class ArchitectureTest {
                         "are cryptography",
                         type -> CRYPTO_PACKAGES.contains(
                                 type.getBaseComponentType().getPackageName())))
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
     void readsNoEnvironmentAndPrintsNothing() {
-        GeneralCodingRules.NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(CLASSES);
+        GeneralCodingRules.NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(shipped);
         noClasses()
                 .should()
                 .callMethodWhere(describe(
@@ -128,29 +131,29 @@ class ArchitectureTest {
                         call -> call.getTargetOwner().isEquivalentTo(System.class)
                                 && Set.of("exit", "getenv", "getProperty", "getProperties")
                                         .contains(call.getName())))
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
     void runsTheSameWayTwice() {
-        classes().should(DeterminismTraps.runTheSameWayTwice()).check(CLASSES);
+        classes().should(DeterminismTraps.runTheSameWayTwice()).check(shipped);
     }
 
     @Test
     void everyPackageHasALevel() {
         Set<String> packages = new TreeSet<>();
-        CLASSES.forEach(type -> packages.add(feature(type)));
+        shipped.forEach(type -> packages.add(feature(type)));
         assertThat(packages).isEqualTo(new TreeSet<>(LEVELS.keySet()));
     }
 
     @Test
     void looksLeftOnly() {
-        classes().should(lookLeftOnly()).check(CLASSES);
+        classes().should(lookLeftOnly()).check(shipped);
     }
 
     @Test
     void everyPackageOfCoordinationHasAPlaceInItsOrder() {
-        assertThat(CLASSES)
+        assertThat(shipped)
                 .filteredOn(type -> feature(type).equals("coordination"))
                 .extracting(JavaClass::getPackageName)
                 .hasSameElementsAs(COORDINATION_PACKAGES);
@@ -169,7 +172,7 @@ class ArchitectureTest {
                             type -> COORDINATION_PACKAGES.indexOf(
                                             type.getBaseComponentType().getPackageName())
                                     > place))
-                    .check(CLASSES);
+                    .check(shipped);
         }
     }
 
@@ -183,7 +186,7 @@ class ArchitectureTest {
                 .should()
                 .accessClassesThat()
                 .belongToAnyOf(BucketType.class)
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
@@ -203,12 +206,12 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("..membership", "..topology")
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
     void noTwoTypesShareAName() {
-        assertThat(CLASSES)
+        assertThat(shipped)
                 .extracting(JavaClass::getSimpleName)
                 .filteredOn(name -> !name.isEmpty() && !name.equals("package-info"))
                 .doesNotHaveDuplicates();
@@ -216,7 +219,7 @@ class ArchitectureTest {
 
     @Test
     void onlyRecordsTakeMoreThanEightArguments() {
-        assertThat(CLASSES)
+        assertThat(shipped)
                 .filteredOn(type -> !type.isRecord())
                 .flatExtracting(JavaClass::getConstructors)
                 .filteredOn(constructor -> constructor.getParameters().size()

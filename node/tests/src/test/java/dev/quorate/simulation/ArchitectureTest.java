@@ -12,10 +12,13 @@ import dev.quorate.core.ShippedClasses;
 import dev.quorate.simulation.check.History;
 import dev.quorate.simulation.check.HistoryChecker;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** A run may depend only on its seed. Only the command that runs many seeds uses real time and threads. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-    private static final JavaClasses CLASSES = ShippedClasses.beside(Simulation.class);
+    /** Not static, so that its memory is free again after this class. */
+    private final JavaClasses shipped = ShippedClasses.beside(Simulation.class);
 
     @Test
     void eachPackageUsesOnlyThoseBelowIt() {
@@ -40,7 +43,7 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers("world", "check")
                 .whereLayer("plan")
                 .mayOnlyAccessLayers("world", "workload")
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
@@ -48,11 +51,11 @@ class ArchitectureTest {
         classes()
                 .that(describe("are simulated", type -> !isCommand(type) && !isHistory(type)))
                 .should(DeterminismTraps.runTheSameWayTwice())
-                .check(CLASSES);
+                .check(shipped);
         classes()
                 .that(describe("are the history", ArchitectureTest::isHistory))
                 .should(DeterminismTraps.runTheSameWayTwiceWithLocks())
-                .check(CLASSES);
+                .check(shipped);
     }
 
     @Test
@@ -63,7 +66,7 @@ class ArchitectureTest {
                 .dependOnClassesThat(describe(
                         "are the command or picocli",
                         type -> isCommand(type) || type.getPackageName().startsWith("picocli")))
-                .check(CLASSES);
+                .check(shipped);
     }
 
     private static boolean isCommand(JavaClass type) {
