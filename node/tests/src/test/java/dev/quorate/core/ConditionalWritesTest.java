@@ -166,9 +166,13 @@ class ConditionalWritesTest {
     }
 
     @Test
-    @WithMistakes
     void aRecoveringOwnerDoesNotCount() {
         assertThat(afterAnOwnerOfTheFirstWriteWasWiped()).containsExactly(Contest.ALONE, Contest.UNKNOWN);
+    }
+
+    @Test
+    @WithMistakes
+    void aRecoveringOwnerThatCountsIsCaught() {
         assertThat(Planted.with(
                         "W4_A_RECOVERING_OWNER_COUNTS", ConditionalWritesTest::afterAnOwnerOfTheFirstWriteWasWiped))
                 .containsExactly(Contest.ALONE, Contest.ALONE);

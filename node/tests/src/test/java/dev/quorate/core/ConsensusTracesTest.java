@@ -52,14 +52,23 @@ class ConsensusTracesTest {
     }
 
     @Test
-    @WithMistakes
     void aReadOrScanShowsNothingThatACrashCanUndo() {
-        for (Consumer<ConsensusWorld> read :
-                List.<Consumer<ConsensusWorld>>of(each -> each.call(B, GET), each -> each.scan(D))) {
+        for (Consumer<ConsensusWorld> read : aReadAndAScan()) {
             assertThat(problemAfterUnsyncedRead(read)).isEmpty();
+        }
+    }
+
+    @Test
+    @WithMistakes
+    void aReadOrScanShowsVotesThatAreNotSynced() {
+        for (Consumer<ConsensusWorld> read : aReadAndAScan()) {
             assertThat(Planted.with(ConsensusMistake.P3_VOTES_ARE_NOT_SYNCED, () -> problemAfterUnsyncedRead(read)))
                     .isPresent();
         }
+    }
+
+    private static List<Consumer<ConsensusWorld>> aReadAndAScan() {
+        return List.of(each -> each.call(B, GET), each -> each.scan(D));
     }
 
     private Optional<String> problemAfterUnsyncedRead(Consumer<ConsensusWorld> read) {

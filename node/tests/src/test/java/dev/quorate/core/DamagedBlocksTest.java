@@ -54,9 +54,14 @@ class DamagedBlocksTest {
 
     @ParameterizedTest
     @EnumSource
-    @WithMistakes
-    void theAnswersAreRightOnlyWithEachStep(ErasureMistake mistake) {
+    void theAnswersAreRightWithEachStep(ErasureMistake mistake) {
         assertThat(problemAfterTraceOf(mistake)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @WithMistakes
+    void aMissingStepIsCaught(ErasureMistake mistake) {
         assertThat(Planted.with(mistake, () -> problemAfterTraceOf(mistake))).isPresent();
     }
 

@@ -72,10 +72,13 @@ class ExactExpiryTest {
     }
 
     @Test
-    @WithMistakes
-    void aValueDoesNotReturnWithinItsLastSecondUnlessItsExpiryIsOnlyHidden() {
+    void aValueDoesNotReturnWithinItsLastSecond() {
         assertThat(returnsOnASlowerClock()).isFalse();
+    }
 
+    @Test
+    @WithMistakes
+    void aValueReturnsIfItsExpiryIsOnlyHidden() {
         Planted.during(ConsensusMistake.P10_EXPIRED_VALUES_ARE_ONLY_HIDDEN.name(), () -> {
             world = new ConsensusWorld(3);
             assertThat(returnsOnASlowerClock()).isTrue();

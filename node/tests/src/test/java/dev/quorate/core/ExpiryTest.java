@@ -186,9 +186,13 @@ class ExpiryTest {
     }
 
     @Test
-    @WithMistakes
     void touchesEndAtTheLongestLife() {
         assertThat(afterTouchesOnACutOffOwner()).isEmpty();
+    }
+
+    @Test
+    @WithMistakes
+    void touchesThatNeverEndAreCaught() {
         assertThat(Planted.with("E4_TOUCHES_NEVER_END", ExpiryTest::afterTouchesOnACutOffOwner))
                 .containsExactly("v");
     }
@@ -206,9 +210,13 @@ class ExpiryTest {
     }
 
     @Test
-    @WithMistakes
     void aTombstoneOutlivesTheValueOfAClockThatWasAhead() {
         assertThat(afterAClockWasAhead()).isEmpty();
+    }
+
+    @Test
+    @WithMistakes
+    void aTombstoneThatEndsByItsOwnTimeIsCaught() {
         assertThat(Planted.with("E5_THE_OWN_TIME_ENDS_THE_PAST", ExpiryTest::afterAClockWasAhead))
                 .containsExactly("v");
     }

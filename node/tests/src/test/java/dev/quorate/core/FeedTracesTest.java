@@ -24,9 +24,14 @@ class FeedTracesTest {
 
     @ParameterizedTest
     @EnumSource
-    @WithMistakes
-    void thePromiseHoldsOnlyWithoutTheMistake(FeedMistake mistake) {
+    void thePromiseHoldsWithTheRule(FeedMistake mistake) {
         assertThat(holds(mistake, new FeedWorld())).as("with the rule").isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @WithMistakes
+    void theMistakeBreaksThePromise(FeedMistake mistake) {
         assertThat(Planted.with(mistake, () -> holds(mistake, new FeedWorld())))
                 .as("with the mistake")
                 .isFalse();

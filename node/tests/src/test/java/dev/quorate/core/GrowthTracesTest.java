@@ -20,9 +20,21 @@ class GrowthTracesTest {
 
     @ParameterizedTest
     @EnumSource
+    void noReadIsStaleWithTheRule(GrowthMistake mistake) {
+        assertThat(traceOf(mistake).get()).as("stale without the mistake").isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
     @WithMistakes
-    void aReadIsStaleWithTheMistakeAndOnlyWithIt(GrowthMistake mistake) {
-        Supplier<Boolean> trace = switch (mistake) {
+    void aReadIsStaleWithTheMistake(GrowthMistake mistake) {
+        assertThat(Planted.with(mistake, traceOf(mistake)))
+                .as("stale with the mistake")
+                .isTrue();
+    }
+
+    private Supplier<Boolean> traceOf(GrowthMistake mistake) {
+        return switch (mistake) {
             case H1_ONLY_THE_OLD_QUORUM -> this::onlyTheOldOwnerGetsAWriteAfterTheCopy;
             case H1_ONLY_THE_NEW_QUORUM -> this::mostOldOwnersAreCutOffDuringTheCopy;
             case H1_REPAIR_OF_THE_READERS_ONLY -> this::aBlockingReadShowsAnUnfinishedWrite;
@@ -32,9 +44,6 @@ class GrowthTracesTest {
             case H4_JOINT_WRITES_END_AT_THE_SWITCH, H5_FINISH_WITHOUT_THE_OLD_OWNERS, H6_ROWS_ARE_REORDERED ->
                 this::theOldOwnerMissesTheSwitch;
         };
-
-        assertThat(trace.get()).as("stale without the mistake").isFalse();
-        assertThat(Planted.with(mistake, trace)).as("stale with the mistake").isTrue();
     }
 
     private boolean onlyTheOldOwnerGetsAWriteAfterTheCopy() {

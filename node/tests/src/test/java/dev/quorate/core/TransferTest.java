@@ -268,9 +268,13 @@ class TransferTest {
     }
 
     @Test
-    @WithMistakes
     void recordsWithHintsAreNotPurgedWithTheSlot() {
         assertThat(deliveredAfterAPurge()).isEqualTo("v");
+    }
+
+    @Test
+    @WithMistakes
+    void aPurgeOfRecordsWithHintsIsCaught() {
         // MoveLawTest does not find this mistake, since there is always a second copy.
         assertThat(Planted.with("M9", this::deliveredAfterAPurge)).isEmpty();
     }

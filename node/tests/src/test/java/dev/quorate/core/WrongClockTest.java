@@ -308,10 +308,13 @@ class WrongClockTest {
     }
 
     @Test
-    @WithMistakes
     void aFeedReportsAnExpiryAgainThatItHasReportedByAWrongTime() {
         assertThat(copyAfterAnEarlyExpiry(new FeedWorld(), false)).isEmpty();
+    }
 
+    @Test
+    @WithMistakes
+    void anExpiryThatIsLoggedOnlyOnceIsCaught() {
         assertThat(Planted.with(
                         ClockMistake.Z5_AN_EXPIRY_IS_LOGGED_ONLY_ONCE,
                         () -> copyAfterAnEarlyExpiry(new FeedWorld(), false)))
