@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a law over many seeds, and reports the first failing seed with the command that repeats it.
  *
  * <p>{@code -Dseeds.factor} scales the number of seeds that each test asks for. Below 1, a test runs the first of its
- * seeds. Above 1, it runs all of them and then fresh ones, which differ from run to run.
+ * seeds. Above 1, it runs all of them and then fresh ones, which differ from run to run. A seed of a simulated cluster
+ * costs as much as thousands of seeds of a law, so below a factor of 1 a simulation runs only its first seed.
  */
 public final class Seeds {
     private static final double FACTOR = Double.parseDouble(System.getProperty("seeds.factor", "1"));
@@ -29,6 +30,20 @@ public final class Seeds {
     public static long[] seeds(int count) {
         @Nullable Long only = Long.getLong("seed");
         return only != null ? new long[] {only} : scaled(count, FACTOR, new SplittableRandom().nextLong(1L << 30));
+    }
+
+    /** As {@link #forEachSeed}, with {@link #simulatedSeeds}. */
+    public static void forEachSimulatedSeed(int count, LongConsumer simulation) {
+        forEachSeed(simulatedCount(count, FACTOR), simulation);
+    }
+
+    /** As {@link #seeds}, but only one seed if the factor is below 1. */
+    public static long[] simulatedSeeds(int count) {
+        return seeds(simulatedCount(count, FACTOR));
+    }
+
+    static int simulatedCount(int count, double factor) {
+        return factor < 1 ? 1 : count;
     }
 
     /** Whether tests get all the seeds that they ask for. Only then can they demand that rare situations occurred. */

@@ -5,8 +5,8 @@ import static dev.quorate.core.Seeds.runsAllSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.CatchingSeeds;
-import dev.quorate.simulation.PlantedMistake;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
@@ -52,7 +52,7 @@ class MoveLawTest {
      * and then the receiver would lack what this node acknowledges alone.
      */
     @Test
-    @PlantedMistake
+    @WithMistakes
     void anOldOwnerThatLostItsDiskDoubtsAllItsMoves() {
         LongFunction<MoveWorld> world = seed -> new MoveWorld(seed).losingAFlippingDisk();
         long found = CatchingSeeds.of(MoveLawTest.class)
@@ -70,7 +70,7 @@ class MoveLawTest {
 
     @ParameterizedTest
     @EnumSource
-    @PlantedMistake
+    @WithMistakes
     void aMistakeIsCaught(Mutant mutant) {
         CatchingSeeds.of(MoveLawTest.class)
                 .find(

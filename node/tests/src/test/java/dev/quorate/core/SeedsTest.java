@@ -35,6 +35,19 @@ class SeedsTest {
     }
 
     @Test
+    void aSimulationRunsOneSeedOrAllOfThem() {
+        assertThat(Seeds.scaled(Seeds.simulatedCount(300, 0.9), 0.9, 500)).containsExactly(1);
+        assertThat(Seeds.scaled(Seeds.simulatedCount(300, 1), 1, 500)).hasSize(300);
+    }
+
+    @Test
+    void theReplayCommandOfASimulationNamesItsTest() {
+        assertThatThrownBy(() ->
+                        Seeds.forEachSimulatedSeed(300, seed -> assertThat(seed).isZero()))
+                .hasMessageContaining("-Dtest=SeedsTest#");
+    }
+
+    @Test
     void namesTheSeedAndTheReplayCommand() {
         assertThatThrownBy(() -> forEachSeed(1_000, seed -> assertThat(seed).isLessThan(7)))
                 .isInstanceOf(AssertionError.class)

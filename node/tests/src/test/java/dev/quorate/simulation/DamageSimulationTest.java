@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ErasureMistake;
 import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.DamagePlans;
 import dev.quorate.simulation.world.Subject;
@@ -17,7 +18,7 @@ class DamageSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         AtomicLong erased = new AtomicLong();
-        Seeds.forEachSeed(20, seed -> {
+        Seeds.forEachSimulatedSeed(20, seed -> {
             RunReport report = Simulation.run(DamagePlans.plan(seed), new Subject());
             assertThat(report.violations()).isEmpty();
             erased.addAndGet(report.counters().getOrDefault("sim_records_erased_total", 0L));
@@ -29,7 +30,7 @@ class DamageSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"R7_OWNED_SLOTS_DO_NOT_RECOVER", "R7_LEAVES_STAY_VALID"})
-    @PlantedMistake
+    @WithMistakes
     void aMissingStepIsCaught(ErasureMistake mistake) {
         long seed = CatchingSeeds.of(DamageSimulationTest.class)
                 .find(

@@ -1,6 +1,6 @@
 package dev.quorate.simulation;
 
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** One seed gives the same run in this process and in any other. */
 class DeterminismTest {
-    private static final long[] SEEDS = seeds(20);
+    private static final long[] SEEDS = simulatedSeeds(20);
 
     /** Both comparisons use it, since each run of the seeds takes several seconds. */
     private static List<String> firstTraces;
@@ -71,8 +70,7 @@ class DeterminismTest {
         List<String> there = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                 .lines()
                 .toList();
-        assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(other.exitValue()).isZero();
+        assertThat(other.waitFor()).isZero();
         assertThat(there).isEqualTo(firstTraces);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.FeedMistake;
 import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Subject;
@@ -19,7 +20,7 @@ class FeedSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
-        for (long seed : Seeds.seeds(45)) {
+        for (long seed : Seeds.simulatedSeeds(45)) {
             RunReport report = Simulation.run(FeedPlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfChanges().replay(report.plan()))
@@ -58,7 +59,7 @@ class FeedSimulationTest {
                 "X5_COPIES_ARE_NOT_LOGGED",
                 "X7_AN_EXPIRY_IS_NOT_LOGGED"
             })
-    @PlantedMistake
+    @WithMistakes
     void aPlantedMistakeIsCaught(FeedMistake mistake) {
         long caught = CatchingSeeds.of(FeedSimulationTest.class)
                 .find(

@@ -38,7 +38,7 @@ class GroupSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         Map<String, Long> counters = new TreeMap<>();
-        for (long seed : Seeds.seeds(18)) {
+        for (long seed : Seeds.simulatedSeeds(18)) {
             RunReport report = Simulation.run(GroupPlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfGroups().replay(report.plan()))
@@ -71,7 +71,7 @@ class GroupSimulationTest {
         "Q2_ONLY_RECORDS_WITH_A_VALUE_HAVE_AN_ENTRY, I51",
         "Q2_AN_ERASED_RECORD_LEAVES_ITS_ENTRY, I51"
     })
-    @PlantedMistake
+    @WithMistakes
     void aMistakeIsCaught(String mistake, String invariant) {
         long seed = CatchingSeeds.of(GroupSimulationTest.class)
                 .find(
@@ -87,7 +87,7 @@ class GroupSimulationTest {
     /** {@code QueryTracesTest} has all mistakes of queries. These show that the histories of the querying clients notice them too. */
     @ParameterizedTest
     @ValueSource(strings = {"Q3_OWNERS_LEAVE_OUT_ENDED_RECORDS", "Q6_A_FULL_PAGE_RESUMES_AFTER_ITS_STEP"})
-    @PlantedMistake
+    @WithMistakes
     void aMistakeOfQueriesIsCaught(String mistake) {
         long seed = CatchingSeeds.of(GroupSimulationTest.class)
                 .find(

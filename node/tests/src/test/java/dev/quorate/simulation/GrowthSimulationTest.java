@@ -1,9 +1,10 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
@@ -26,7 +27,7 @@ class GrowthSimulationTest {
     @Test
     void noStrictReadMissesAStrictWriteWhateverFailsInAnyPhase() {
         Sweep sweep = new Sweep();
-        for (long seed : seeds(SEEDS)) {
+        for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = Simulation.run(GrowthPlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfGrowth().replay(report.plan()))
@@ -47,7 +48,7 @@ class GrowthSimulationTest {
 
     @Test
     void latestValuesCountersAndSetsKeepTheirGuarantees() {
-        for (long seed : seeds(SEEDS_WITH_TYPES)) {
+        for (long seed : simulatedSeeds(SEEDS_WITH_TYPES)) {
             Plan plan = TypePlans.withMergingClients(GrowthPlans.plan(seed), SimRandom.fork(seed, "types", 0));
 
             assertThat(Simulation.run(plan, new Subject()).violations())
@@ -78,7 +79,7 @@ class GrowthSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"H1_ONLY_THE_OLD_QUORUM, I10", "H1_ONLY_THE_NEW_QUORUM, I5", "H4_JOINT_WRITES_END_AT_THE_SWITCH, I5"})
-    @PlantedMistake
+    @WithMistakes
     void aPlantedMistakeIsCaught(GrowthMistake mistake, String invariant) {
         long first = CATCHING.find(
                 mistake.name(),

@@ -1,10 +1,11 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.LifecyclePlans;
@@ -34,7 +35,7 @@ class LifecycleSimulationTest {
     @Test
     void nothingDeletedReturnsAndTheTablesShrink() {
         Sweep sweep = new Sweep();
-        for (long seed : seeds(SEEDS)) {
+        for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = Simulation.run(LifecyclePlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfLifecycle().replay(report.plan()))
@@ -84,7 +85,7 @@ class LifecycleSimulationTest {
     /** The general simulation and that of links have the same checks, in the seeds in which values expire. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("commonMistakes")
-    @PlantedMistake
+    @WithMistakes
     void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant) {
         Predicate<List<Violation>> caught = found ->
                 found.stream().anyMatch(violation -> violation.invariant().equals(invariant));
@@ -140,7 +141,7 @@ class LifecycleSimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
-    @PlantedMistake
+    @WithMistakes
     void aPlantedMistakeIsCaught(String mistake, String invariant) {
         long first = CATCHING.find(
                 mistake,

@@ -1,9 +1,10 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.plan.LimpingPlans;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Subject;
@@ -20,7 +21,7 @@ class LimpingSimulationTest {
     @Test
     void callsSucceedInTimeAndOnlyTheSickNodesLimp() {
         Sweep sweep = new Sweep();
-        for (long seed : seeds(SEEDS)) {
+        for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = Simulation.run(LimpingPlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfLimping().replay(report.plan()))
@@ -71,7 +72,7 @@ class LimpingSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @PlantedMistake
+    @WithMistakes
     void generatedSeedsCatchAPlantedMistake(LimpingMistake mistake) {
         long found = CatchingSeeds.of(LimpingSimulationTest.class).find(mistake.name(), mistake::isCaughtBy);
 

@@ -1,10 +1,11 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ConsensusMistake;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.RegisterHistory;
 import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.world.Subject;
@@ -20,7 +21,7 @@ class LinearizableSimulationTest {
     @Test
     void everyHistoryIsLinearizable() {
         Sweep sweep = new Sweep();
-        for (long seed : seeds(SEEDS)) {
+        for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = Simulation.run(RegisterPlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfLinearizable().replay(report.plan()))
@@ -67,7 +68,7 @@ class LinearizableSimulationTest {
                 "P11_TERMS_IGNORE_THE_FLOOR",
                 "P11_TERMS_IGNORE_THE_FIRST_VERSION"
             })
-    @PlantedMistake
+    @WithMistakes
     void generatedSeedsCatchAPlantedMistake(ConsensusMistake mistake) {
         long found = CatchingSeeds.of(LinearizableSimulationTest.class)
                 .find(

@@ -1,11 +1,12 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ReplicaTable;
@@ -33,7 +34,7 @@ class LinkSimulationTest {
     @Test
     void linkedClustersBecomeEqualAndLoseNothing() {
         Sweep sweep = new Sweep();
-        for (long seed : seeds(SEEDS)) {
+        for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = Simulation.run(LinkPlans.plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfLinks().replay(report.plan()))
@@ -77,13 +78,13 @@ class LinkSimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
-    @PlantedMistake
+    @WithMistakes
     void aPlantedMistakeIsCaught(String mistake, String invariant) {
         assertCaught(mistake, invariant, seed -> Mistaken.run(LinkPlans.plan(seed), mistake));
     }
 
     @Test
-    @PlantedMistake
+    @WithMistakes
     void onlyTheNumberOfTheClusterTellsDotsApartWhenBootNumbersAreEqual() {
         String mistake = "L1_TWO_CLUSTERS_MINT_THE_SAME_DOTS";
         long caught = assertCaught(
@@ -107,7 +108,7 @@ class LinkSimulationTest {
 
     /** The mistake is a collector that asks only the owners in its own cluster. */
     @Test
-    @PlantedMistake
+    @WithMistakes
     void aClusterThatCollectsTombstonesAloneIsCaught() {
         assertCaught(
                 "L10_ONE_CLUSTER_COLLECTS_ALONE",

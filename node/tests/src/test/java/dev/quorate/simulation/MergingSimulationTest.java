@@ -3,6 +3,7 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.Subject;
@@ -16,7 +17,7 @@ class MergingSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
-        for (long seed : Seeds.seeds(30)) {
+        for (long seed : Seeds.simulatedSeeds(30)) {
             RunReport report = Simulation.run(new SimCommand.OfTypes().plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfTypes().replay(report.plan()))
@@ -56,7 +57,7 @@ class MergingSimulationTest {
         "N4_A_MERGE_KEEPS_FOLDED_SHARES, I31",
         "N4_NOTHING_IS_FOLDED, I31"
     })
-    @PlantedMistake
+    @WithMistakes
     void aPlantedMistakeIsCaught(MergingMistake mistake, String invariant) {
         long caught = CatchingSeeds.of(MergingSimulationTest.class)
                 .find(

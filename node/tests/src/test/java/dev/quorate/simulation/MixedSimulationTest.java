@@ -3,6 +3,7 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.MixedPlans;
 import dev.quorate.simulation.plan.MixedPlans.Mixture;
@@ -20,7 +21,7 @@ class MixedSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         Map<String, Long> counters = new TreeMap<>();
-        Seeds.forEachSeed(36, seed -> {
+        Seeds.forEachSimulatedSeed(36, seed -> {
             RunReport report = Simulation.run(MixedPlans.plan(seed), new Subject());
             assertThat(report.violations()).isEmpty();
             report.counters().forEach((name, count) -> counters.merge(name, count, Long::sum));
@@ -46,7 +47,7 @@ class MixedSimulationTest {
         "Z4_THE_HYBRID_CLOCK_STAYS_AHEAD, ALL_CLOCKS_WRONG",
         "Z5_CURSORS_STAY_VALID, ALL_CLOCKS_WRONG"
     })
-    @PlantedMistake
+    @WithMistakes
     void aMistakeIsCaught(ClockMistake mistake, Mixture mixture) {
         LongFunction<Plan> plans = seed -> MixedPlans.plan(seed, mixture, 1);
 

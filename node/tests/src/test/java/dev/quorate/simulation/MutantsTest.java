@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MutantsTest {
     @ParameterizedTest
     @EnumSource
-    @PlantedMistake
+    @WithMistakes
     void isCaughtByANumberedInvariant(Mutant mutant) {
         long seed = CatchingSeeds.of(MutantsTest.class).find(mutant.name(), each -> isCaught(mutant, each));
         System.out.printf("%-16s breaks %-20s %s%n", mutant, invariants(run(mutant, seed)), mutant.mistake());
@@ -35,7 +34,6 @@ class MutantsTest {
     @ParameterizedTest
     @EnumSource
     @EnabledIfSystemProperty(named = "mutants.starts", matches = "[1-9][0-9]*")
-    @Tag("full")
     @WithMistakes
     void isCaughtFromWhereverTheSeedsBegin(Mutant mutant) {
         int starts = Integer.getInteger("mutants.starts", 1);

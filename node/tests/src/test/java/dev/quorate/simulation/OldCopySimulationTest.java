@@ -3,6 +3,7 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.OldCopyPlans;
 import dev.quorate.simulation.world.Subject;
@@ -14,7 +15,7 @@ class OldCopySimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         AtomicLong recovered = new AtomicLong();
-        Seeds.forEachSeed(60, seed -> {
+        Seeds.forEachSimulatedSeed(60, seed -> {
             RunReport report = Simulation.run(OldCopyPlans.plan(seed), new Subject());
             assertThat(report.violations()).isEmpty();
             recovered.addAndGet(report.counters().getOrDefault("sim_old_copies_recovered_total", 0L));
@@ -25,7 +26,7 @@ class OldCopySimulationTest {
     }
 
     @Test
-    @PlantedMistake
+    @WithMistakes
     void aCopyThatAnswersReadsAtOnceIsCaught() {
         String mistake = "A21_A_COPY_ANSWERS_READS_AT_ONCE";
         long seed = CatchingSeeds.of(OldCopySimulationTest.class)

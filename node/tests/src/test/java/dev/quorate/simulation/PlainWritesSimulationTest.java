@@ -14,7 +14,7 @@ class PlainWritesSimulationTest {
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
 
-        Seeds.forEachSeed(150, seed -> {
+        Seeds.forEachSimulatedSeed(150, seed -> {
             RunReport report = Simulation.run(PlainWritePlans.plan(seed), new Subject());
             assertThat(report.violations()).isEmpty();
             sweep.add(report);

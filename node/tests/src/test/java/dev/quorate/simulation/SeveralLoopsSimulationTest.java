@@ -1,7 +1,7 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.mistakes.Planted;
@@ -65,7 +65,7 @@ class SeveralLoopsSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         Map<String, Long> counters = new TreeMap<>();
-        for (long seed : seeds(SEEDS)) {
+        for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = run(seed);
             assertThat(report.violations())
                     .as(new SimCommand().replay(report.plan()))
@@ -100,14 +100,14 @@ class SeveralLoopsSimulationTest {
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        for (long seed : seeds(5)) {
+        for (long seed : simulatedSeeds(5)) {
             assertThat(run(seed).trace()).isEqualTo(run(seed).trace());
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    @PlantedMistake
+    @WithMistakes
     void catches(Mistake mistake) {
         long seed = CatchingSeeds.of(SeveralLoopsSimulationTest.class).find(mistake.name(), mistake::isCaughtBy);
         assertThat(runBase(seed).violations())

@@ -1,7 +1,7 @@
 package dev.quorate.simulation;
 
 import static dev.quorate.core.Seeds.runsAllSeeds;
-import static dev.quorate.core.Seeds.seeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ring.Feature;
@@ -24,8 +24,9 @@ class SimulationTest {
     void noSeedBreaksAnInvariantAndAllSituationsOccur() {
         Sweep sweep = new Sweep();
         List<String> broken = new ArrayList<>();
-        List<Plan> plans = new ArrayList<>(
-                LongStream.of(seeds(SEEDS)).mapToObj(PlanGenerator::plan).toList());
+        List<Plan> plans = new ArrayList<>(LongStream.of(simulatedSeeds(SEEDS))
+                .mapToObj(PlanGenerator::plan)
+                .toList());
         // HINT_DROPPED_BY_A_MEMBER occurs only once in some hundred seeds.
         plans.add(PlanGenerator.basePlan(267));
         for (Plan plan : plans) {

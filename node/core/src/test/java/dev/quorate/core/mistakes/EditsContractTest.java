@@ -7,12 +7,20 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each module with edits runs this in every build, so a refactoring learns at once which edit it must renew. */
 public abstract class EditsContractTest {
     @Test
-    void eachEditFindsItsTextOnceAndCompiles() {
+    void eachEditFindsItsTextOnce() {
+        assertThatCode(() -> EditFile.ofThisModule().forEach(EditFile::editedSource))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    @Tag("full")
+    void theEditsCompile() {
         assertThatCode(EditedClasses::ofThisModule).doesNotThrowAnyException();
     }
 

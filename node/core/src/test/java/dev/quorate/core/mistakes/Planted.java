@@ -3,9 +3,9 @@ package dev.quorate.core.mistakes;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Switches one mistake on for a part of a test that is marked {@link WithMistakes}. The tests of a JVM run one at a time, each on one thread. */
+/** Switches one mistake on for a part of a test that is marked {@link WithMistakes}. The mistake is on for all threads. */
 public final class Planted {
-    private static @Nullable String active;
+    private static volatile @Nullable String active;
     private static long count;
 
     private Planted() {}

@@ -8,7 +8,6 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import java.util.Map;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** However often and wherever {@code cluster init} is run, there is one cluster (rules.md F1 to F4). */
@@ -96,7 +95,6 @@ class FoundingLawTest {
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void promisesThatAreNotOnDiskFoundTwoClusters() {
         isCaught("F4_PROMISES_ARE_NOT_STORED");

@@ -10,7 +10,6 @@ import dev.quorate.simulation.world.SimMessage;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With any loss of messages and any crashes, nodes adopt one chain of states, each made from the one before. */
@@ -33,7 +32,6 @@ class RegisterLawTest {
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void aVoterThatDoesNotAbstainAfterLosingItsDiskForks() {
         assertThat(Planted.with(
@@ -60,6 +58,10 @@ class RegisterLawTest {
     void aPromiseForAnEqualBallotForks() {
         assertThat(Planted.with("AN_EQUAL_BALLOT_IS_PROMISED", RegisterLawTest::triesTwiceWithOneBallot))
                 .contains("VOTERS_FORGOT");
+    }
+
+    @Test
+    void aSecondAttemptWithOneBallotDoesNotFork() {
         assertThat(triesTwiceWithOneBallot()).isNull();
     }
 
@@ -76,35 +78,30 @@ class RegisterLawTest {
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void aVoterThatForgetsForks() {
         breaksWithin(500, "VOTERS_ANSWER_BEFORE_THE_SYNC");
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void changingVotersInOneStepForks() {
         breaksWithin(500, "VOTERS_CHANGE_IN_ONE_STEP");
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void acceptingByTheNewVotersAloneForks() {
         breaksWithin(500, "THE_NEW_VOTERS_ACCEPT_ALONE");
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void adoptingWhatAPrepareFindsAdoptsUncommittedStates() {
         breaksWithin(500, "A_FOUND_RING_IS_ADOPTED");
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void changingWhatAPrepareFindsForks() {
         breaksWithin(3_000, "A_FOUND_RING_IS_NOT_WRITTEN_BACK");
