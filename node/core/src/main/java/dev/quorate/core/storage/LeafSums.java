@@ -17,11 +17,13 @@ public final class LeafSums {
 
     public static final int LEAVES = 1 << DEPTH;
 
-    private static final int CHUNK = 64;
+    private static final int CHUNK = Long.SIZE;
 
     private static final class Chunk {
         private final long[] xors = new long[CHUNK];
         private final int[] counts = new int[CHUNK];
+        // A bit for each leaf that has records, so that a search passes over the others at once.
+        private long inUse;
     }
 
     private final @Nullable Chunk[] chunks = new Chunk[LEAVES / CHUNK];
@@ -37,8 +39,11 @@ public final class LeafSums {
             chunk = new Chunk();
             chunks[leaf / CHUNK] = chunk;
         }
-        chunk.xors[leaf % CHUNK] ^= xor;
-        chunk.counts[leaf % CHUNK] += count;
+        int at = leaf % CHUNK;
+        chunk.xors[at] ^= xor;
+        chunk.counts[at] += count;
+        boolean empty = chunk.xors[at] == 0 && chunk.counts[at] == 0;
+        chunk.inUse = empty ? chunk.inUse & ~(1L << at) : chunk.inUse | 1L << at;
     }
 
     /** Empties all leaves, and keeps the arrays. */
@@ -47,6 +52,7 @@ public final class LeafSums {
             if (chunk != null) {
                 Arrays.fill(chunk.xors, 0);
                 Arrays.fill(chunk.counts, 0);
+                chunk.inUse = 0;
             }
         }
     }
@@ -63,15 +69,12 @@ public final class LeafSums {
 
     /** The first leaf of a range that has records; -1 if none has. */
     public int nextInUse(int from, int endExclusive) {
-        int leaf = from;
-        while (leaf < endExclusive) {
+        for (int leaf = from; leaf < endExclusive; leaf = (leaf / CHUNK + 1) * CHUNK) {
             Chunk chunk = chunks[leaf / CHUNK];
-            if (chunk == null) {
-                leaf = (leaf / CHUNK + 1) * CHUNK;
-            } else if (chunk.xors[leaf % CHUNK] != 0 || chunk.counts[leaf % CHUNK] != 0) {
-                return leaf;
-            } else {
-                leaf++;
+            long fromHere = chunk == null ? 0 : chunk.inUse >>> (leaf % CHUNK);
+            if (fromHere != 0) {
+                int next = leaf + Long.numberOfTrailingZeros(fromHere);
+                return next < endExclusive ? next : -1;
             }
         }
         return -1;
