@@ -1,5 +1,7 @@
 package dev.quorate.core.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** A member's number in its ring; never reused. Written {@code n2}. */
 public record NodeId(int number) implements Comparable<NodeId> {
     public NodeId {
@@ -15,6 +17,17 @@ public record NodeId(int number) implements Comparable<NodeId> {
     @Override
     public int compareTo(NodeId other) {
         return Integer.compare(number, other.number);
+    }
+
+    // Written out, because the generated equals and hashCode are slow until the optimising compiler has run.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId id && number == id.number;
+    }
+
+    @Override
+    public int hashCode() {
+        return number;
     }
 
     @Override

@@ -65,18 +65,26 @@ public final class SlotTable {
         Map<List<NodeId>, List<NodeId>> distinct = new HashMap<>();
         for (int slot = 0; slot < rows.size(); slot++) {
             List<NodeId> row = rows.get(slot);
-            Check.argument(row.size() == width, "slot %d has %d owners, slot 0 has %d", slot, row.size(), width);
-            for (int position = 0; position < width; position++) {
-                NodeId owner = row.get(position);
-                Check.argument(find(sorted, owner) != null, "slot %d: owner %s is not a member", slot, owner);
-                Check.argument(row.indexOf(owner) == position, "slot %d: %s owns it twice", slot, owner);
+            // Slots are many and distinct rows few: each row is checked and stored once, so that look-ups stay in the
+            // processor's cache.
+            List<NodeId> copy = distinct.get(row);
+            if (copy == null) {
+                copy = List.copyOf(row);
+                checkRow(slot, copy, width, sorted);
+                distinct.put(copy, copy);
             }
-            // Slots are many and distinct rows few: each row is stored once, so that look-ups stay in the processor's
-            // cache.
-            List<NodeId> copy = List.copyOf(row);
-            copies.add(distinct.computeIfAbsent(copy, first -> first));
+            copies.add(copy);
         }
         return new SlotTable(epoch, log2Slots, sorted, List.copyOf(copies));
+    }
+
+    private static void checkRow(int slot, List<NodeId> row, int width, List<Member> sorted) {
+        Check.argument(row.size() == width, "slot %d has %d owners, slot 0 has %d", slot, row.size(), width);
+        for (int position = 0; position < width; position++) {
+            NodeId owner = row.get(position);
+            Check.argument(find(sorted, owner) != null, "slot %d: owner %s is not a member", slot, owner);
+            Check.argument(row.indexOf(owner) == position, "slot %d: %s owns it twice", slot, owner);
+        }
     }
 
     static List<Member> sortedById(List<Member> members) {
