@@ -24,7 +24,6 @@ class MutantsTest {
     @WithMistakes
     void isCaughtByANumberedInvariant(Mutant mutant) {
         long seed = CatchingSeeds.of(MutantsTest.class).find(mutant.name(), each -> isCaught(mutant, each));
-        System.out.printf("%-16s breaks %-20s %s%n", mutant, invariants(run(mutant, seed)), mutant.mistake());
         assertThat(Simulation.run(mutant.plan(seed), new Subject()).violations())
                 .as("seed %d without the mistake", seed)
                 .isEmpty();
@@ -60,13 +59,13 @@ class MutantsTest {
     }
 
     private static boolean isCaught(Mutant mutant, long seed) {
-        RunReport report = run(mutant, seed);
-        return !report.invariants().contains(Violation.DEFECT)
+        RunReport report = mutant.run(mutant.plan(seed));
+        boolean caught = !report.invariants().contains(Violation.DEFECT)
                 && !invariants(report).isEmpty();
-    }
-
-    private static RunReport run(Mutant mutant, long seed) {
-        return mutant.run(mutant.plan(seed));
+        if (caught) {
+            System.out.printf("%-16s breaks %-20s %s%n", mutant, invariants(report), mutant.mistake());
+        }
+        return caught;
     }
 
     /** If a mistake stops the service, this does not show that the checker finds its effect on data. */
