@@ -12,6 +12,11 @@
   <name>Quorate tests on virtual time</name>
   <description>The tests of core and of the simulation. No module depends on this one, so none waits for them.</description>
 
+  <properties>
+    <!-- Runs with all seeds are long enough for the optimising compiler. They allocate much and mind no pauses. Only Linux has huge pages. -->
+    <long.run.tuning>-XX:+UseSerialGC -Xms768m -Xmn384m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</long.run.tuning>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -21,4 +26,20 @@
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties><test.tuning>${long.run.tuning}</test.tuning></properties>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <properties><test.tuning>${long.run.tuning}</test.tuning></properties>
+    </profile>
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.tuning>${long.run.tuning}</test.tuning></properties>
+    </profile>
+  </profiles>
 </project>
