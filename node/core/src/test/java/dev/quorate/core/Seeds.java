@@ -46,6 +46,11 @@ public final class Seeds {
         return factor < 1 ? 1 : count;
     }
 
+    /** The rounds of a test that repeats random steps in one long run. A factor below 1 leaves the first ones, as it does of seeds. */
+    public static int rounds(int count) {
+        return (int) Math.ceil(count * Math.min(1, FACTOR));
+    }
+
     /** Whether tests get all the seeds that they ask for. Only then can they demand that rare situations occurred. */
     public static boolean runsAllSeeds() {
         return FACTOR >= 1 && Long.getLong("seed") == null;

@@ -143,7 +143,8 @@ class CounterBucketTest {
         Random random = new Random(1);
         List<NodeId> members = List.of(world.a, world.b, world.c, world.d);
         world.cluster.releaseAll();
-        for (int client = 1; client <= 10_000; client++) {
+        int clients = Seeds.rounds(10_000);
+        for (int client = 1; client <= clients; client++) {
             ClientWrite write =
                     world.writing("", null, Bytes.EMPTY, "client" + client, 1).with(new Mutation.Increment(1));
             assertThat(world.wrote(members.get(random.nextInt(4)), write).number())
@@ -158,7 +159,7 @@ class CounterBucketTest {
                 world.ageShares();
             }
         }
-        assertThat(world.values()).containsExactly("10000");
+        assertThat(world.values()).containsExactly(String.valueOf(clients));
         assertThat(world.replica(world.a).ownership().owners(world.key(), world.hash()))
                 .allSatisfy(owner -> assertThat(
                                 world.copyFrom(owner).object().encoded().length())

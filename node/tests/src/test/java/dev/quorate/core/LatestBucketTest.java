@@ -53,7 +53,7 @@ class LatestBucketTest {
                 null);
         Random random = new Random(n);
         world.w = n / 2 + 1;
-        for (int i = 0; i < 10_000; i++) {
+        for (int i = 0; i < Seeds.rounds(10_000); i++) {
             String value = random.nextInt(4) == 0 ? null : "v" + i;
             ClientCalls.wrote(cluster, anyOfAMajority(cluster, n, random), world.writing(value, null));
             var read = cluster.node(anyOfAMajority(cluster, n, random))
@@ -69,7 +69,7 @@ class LatestBucketTest {
         assertThat(cluster.nodes().stream()
                         .mapToLong(node -> node.count("plain_writes_rewritten_total"))
                         .sum())
-                .isGreaterThan(100);
+                .isGreaterThan(Seeds.rounds(100));
     }
 
     private static NodeId anyOfAMajority(ManualCluster cluster, int n, Random random) {

@@ -60,7 +60,7 @@ class LinearizableTest {
         if (rivals) {
             world.makeRivals();
         }
-        for (int race = 0; race < 1000; race++) {
+        for (int race = 0; race < Seeds.rounds(1000); race++) {
             String key = "race" + race;
             List<CompletableFuture<Result<ClientAnswer>>> racers = IntStream.range(0, 8)
                     .mapToObj(racer -> send(1 + racer % (rivals ? C : E), ClientCalls.ifAbsent(key, "racer" + racer)))

@@ -2,6 +2,7 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ class GossipSimulationTest {
     @Test
     void losingAFifthOfTheMessagesMakesNoNodeDownAndHidesNoFailure() {
         for (int nodes : new int[] {3, 10, 60}) {
-            GossipSimulation.Report report = run(7, nodes, 0.2, 300);
+            GossipSimulation.Report report = run(7, nodes, 0.2, Seeds.rounds(300));
             assertThat(report.falseDowns()).isZero();
             assertThat(report.ages().max()).isLessThan(8_000);
             assertThat(report.allKnewSeconds()).isLessThanOrEqualTo(15);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -59,6 +60,7 @@ class LifecycleSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aSeedRunsTheSameWayTwice() {
         RunReport first = Simulation.run(LifecyclePlans.plan(7), new Subject());
 

@@ -9,6 +9,7 @@ import dev.quorate.simulation.plan.LimpingPlans;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class LimpingSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aSeedRunsTheSameWayTwice() {
         RunReport first = Simulation.run(LimpingPlans.plan(6), new Subject());
 

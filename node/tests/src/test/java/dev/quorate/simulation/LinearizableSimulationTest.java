@@ -10,6 +10,7 @@ import dev.quorate.simulation.check.RegisterHistory;
 import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,6 +49,7 @@ class LinearizableSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aSeedRunsTheSameWayTwice() {
         RunReport first = Simulation.run(RegisterPlans.plan(4), new Subject());
 

@@ -22,6 +22,7 @@ import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -56,6 +57,7 @@ class LinkSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aSeedRunsTheSameWayTwice() {
         RunReport first = Simulation.run(LinkPlans.plan(7), new Subject());
 

@@ -42,7 +42,8 @@ class MergingSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"LATEST, 30", "SET, 300"})
-    void linkedClustersConvergeThroughRestartsAndPartitions(BucketType type, int restarts) {
+    void linkedClustersConvergeThroughRestartsAndPartitions(BucketType type, int allRestarts) {
+        int restarts = Math.max(30, Seeds.rounds(allRestarts));
         RunReport report = Simulation.run(TypePlans.restarts(1, type, restarts), new Subject());
         assertThat(report.violations()).isEmpty();
         assertThat(report.counters().get("sim_" + type.text() + "_writes_total"))

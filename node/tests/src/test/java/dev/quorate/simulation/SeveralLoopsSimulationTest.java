@@ -14,6 +14,7 @@ import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -99,6 +100,7 @@ class SeveralLoopsSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aSeedRunsTheSameWayTwice() {
         for (long seed : simulatedSeeds(5)) {
             assertThat(run(seed).trace()).isEqualTo(run(seed).trace());

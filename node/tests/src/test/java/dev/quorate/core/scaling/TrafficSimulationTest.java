@@ -3,6 +3,7 @@ package dev.quorate.core.scaling;
 import static dev.quorate.core.scaling.TrafficWeek.DAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Seeds;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.ring.ScalingSettings;
@@ -10,9 +11,13 @@ import dev.quorate.core.scaling.TrafficWeek.Outcome;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each rule of autoscaling with the traffic that it is for, and the same traffic without the rule. {@code -Dseed} gives other noise. */
+/**
+ * Each rule of autoscaling with the traffic that it is for, and the same traffic without the rule. A run without a rule is a planted mistake, and so needs
+ * {@code -Pfull}. {@code -Dseed} gives other noise.
+ */
 final class TrafficSimulationTest {
     private static final long SEED = Long.getLong("seed", 1);
 
@@ -38,7 +43,7 @@ final class TrafficSimulationTest {
 
     @Test
     void followsAWeekOfWavesWithDeathsAndRefusedMachines() {
-        Outcome outcome = run("week", 7, TrafficSimulationTest::wave, week -> {
+        Outcome outcome = run("week", Seeds.rounds(7), TrafficSimulationTest::wave, week -> {
             week.refused = 0.2;
             week.deaths = true;
         });
@@ -59,6 +64,7 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void movesMustNotWaitBehindThoseOfANodeThatIsDown() {
         Outcome outcome = run("moves wait for the dead", 1, TrafficSimulationTest::wave, week -> {
             week.deaths = true;
@@ -87,14 +93,18 @@ final class TrafficSimulationTest {
 
     @Test
     void theWaitsKeepFlatTrafficFromChangingTheCluster() {
-        Outcome with = run("flat", 1, second -> 5.9, week -> {});
+        assertThat(run("flat", 1, second -> 5.9, week -> {}).changes()).isLessThanOrEqualTo(3);
+    }
+
+    @Test
+    @Tag("full")
+    void withoutTheWaitsFlatTrafficChangesTheCluster() {
         Outcome without = run(
                 "flat, without waits",
                 1,
                 second -> 5.9,
                 week -> week.settings = new ScalingSettings(
                         3, 60, week.settings.capacity(), 60, Duration.ofSeconds(1), Duration.ofMinutes(1), 0, 0));
-        assertThat(with.changes()).isLessThanOrEqualTo(3);
         assertThat(without.changes()).isGreaterThan(20);
     }
 
