@@ -1,0 +1,191 @@
+package dev.quorate.integration.faults;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.cli.faults.Disturbance;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.Links;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Load;
+import dev.quorate.integration.load.Trial;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three processes meet one fault after the other, each in a {@link Trial} of its own. {@code -Dseconds=600} kills one node after another for that long, with 64 clients, and
+ * leaves another dead for that long. {@code -Dtimeout=2} gives requests the client's usual deadline.
+ */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 4, unit = TimeUnit.HOURS)
+final class FaultsUnderLoadIT {
+    private static final Duration LONG_RUN = Duration.ofSeconds(Long.getLong("seconds", 0));
+    private static final int CLIENTS = LONG_RUN.isZero() ? 12 : 64;
+    private static final int RESETS = 30;
+    private static final int OPERATIONS_BETWEEN_RESETS = 10;
+
+    private static Cluster cluster;
+
+    private final Random random = new Random(Trial.SEED);
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        cluster = Cluster.start(
+                folder, ClusterPlan.of(3, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    /** A test that has failed may have left its fault behind. */
+    @BeforeEach
+    void heal() throws Exception {
+        cluster.links().heal();
+        for (ClusterNode node : cluster.nodes()) {
+            if (node.alive()) {
+                node.resume();
+            } else {
+                node.start();
+            }
+        }
+        cluster.awaitReady();
+        await("no node recovers")
+                .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("recovering_slots") == 0));
+    }
+
+    @Test
+    void aKillLosesNoAcknowledgedWrite() throws Exception {
+        try (Trial trial = Trial.on("kill", cluster, CLIENTS)) {
+            long beganNanos = System.nanoTime();
+            do {
+                killAndStart(trial, anyNode(), Duration.ZERO);
+            } while (System.nanoTime() - beganNanos < LONG_RUN.toNanos());
+            trial.endLoad();
+
+            ClusterNode down = anyNode();
+            down.kill();
+            List<String> wrong = trial.load().readEverything(cluster.seeds(), Load.QUORUM, false);
+            down.start();
+            cluster.awaitReady();
+            trial.judge(wrong);
+        }
+    }
+
+    /** The paused node does not answer the others, and does not notice the pause itself. */
+    @Test
+    void aPausedOrKilledNodeGetsAllMissedWrites() throws Exception {
+        try (Trial trial = Trial.on("outage", cluster, CLIENTS)) {
+            ClusterNode node = cluster.node(2);
+            trial.fault("n2 paused");
+            node.pause();
+            awaitUnreachable(1, 2);
+            trial.fault("n2 resumed");
+            node.resume();
+            cluster.awaitReady();
+
+            killAndStart(trial, node, LONG_RUN);
+            trial.endLoad();
+            trial.awaitEqual();
+            trial.judge();
+        }
+    }
+
+    /** Clients reach all nodes. */
+    @Test
+    void linkFaultsLoseNoAcknowledgedWrite() throws Exception {
+        try (Trial trial = Trial.on("links", cluster, CLIENTS)) {
+            Links links = cluster.links();
+            trial.fault("messages from n1 to n2 are lost");
+            links.cutOneWay(List.of(1), List.of(2));
+            awaitUnreachable(1, 2);
+            healLinks(trial);
+
+            trial.fault("all messages to n3 are lost");
+            links.cutOneWay(List.of(1, 2), List.of(3));
+            awaitUnreachable(1, 3);
+            healLinks(trial);
+
+            trial.phase("n1 and n2 are 60 ms apart each way");
+            links.disturb(Disturbance.delayedBy(Duration.ofMillis(60)), List.of(1), List.of(2));
+            trial.phase("n1 shares 20 kB/s with its peers");
+            links.disturb(Disturbance.throttledTo(20_000), List.of(1), List.of(2, 3));
+            healLinks(trial);
+
+            trial.fault("connections break again and again");
+            for (int reset = 0; reset < RESETS; reset++) {
+                int one = anyNode().number();
+                links.reset(one, 1 + one % 3);
+                trial.goOnFor(OPERATIONS_BETWEEN_RESETS);
+            }
+            cluster.awaitReady();
+            trial.endLoad();
+            trial.judge();
+        }
+    }
+
+    /**
+     * Some writes were acknowledged by this node and one other, so only the other still has them. A read from the empty node and the third would
+     * miss them. So the empty node must not answer reads until it has all data again (rule A7). The load reads all the time, and the checker does
+     * not know that a disk was lost.
+     */
+    @Test
+    void anEmptyNodeAnswersNoReadsUntilItHasAllDataAgain() throws Exception {
+        try (Trial trial = Trial.on("wipe", cluster, CLIENTS)) {
+            ClusterNode node = cluster.node(1);
+            trial.fault("n1 killed and wiped");
+            node.kill();
+            node.wipe();
+            trial.phase("n1 starts, empty");
+            node.start();
+            trial.load().atFullSpeed(() -> {
+                cluster.awaitReady();
+                await("n1 has recovered").until(() -> node.status().getState().equals("READY"));
+            });
+            trial.endLoad();
+            trial.awaitEqual();
+            trial.judge();
+        }
+    }
+
+    private ClusterNode anyNode() {
+        return cluster.node(1 + random.nextInt(3));
+    }
+
+    private static void killAndStart(Trial trial, ClusterNode node, Duration leastDown) throws Exception {
+        trial.fault(node.id() + " killed");
+        node.kill();
+        trial.goOn(leastDown);
+        trial.phase(node.id() + " starts");
+        node.start();
+        cluster.awaitReady();
+    }
+
+    private static void awaitUnreachable(int observer, int peer) {
+        await("n" + observer + " misses n" + peer)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() ->
+                        cluster.node(observer).unreachableBecause("n" + peer).isPresent());
+    }
+
+    private static void healLinks(Trial trial) {
+        trial.fault("healed");
+        cluster.links().heal();
+        cluster.awaitReady();
+    }
+}
