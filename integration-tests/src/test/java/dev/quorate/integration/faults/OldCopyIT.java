@@ -3,81 +3,103 @@ package dev.quorate.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Extended;
-import dev.quorate.integration.cluster.SeededCluster;
-import dev.quorate.integration.cluster.SeededNode;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs.Ended;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts from a copy that lacks a change and a delete, which only one other replica has. */
-@EnabledOnOs(OS.LINUX)
-@Extended
-class OldCopyIT {
+@ExtendWith(NodeLogs.class)
+final class OldCopyIT {
+    private static final int SLOTS = 16;
+
+    private Cluster cluster;
+
     @Test
     void strictReadsNeverSeeTheCopy(@TempDir Path folder) throws Exception {
-        try (SeededCluster cluster = new SeededCluster(folder, 3)) {
-            cluster.found();
-            SeededNode current = cluster.nodes.get(0);
-            SeededNode behind = cluster.nodes.get(1);
-            SeededNode copied = cluster.nodes.get(2);
-            eventually(cluster, current, "mput changed=old deleted=old --w 3");
-            behind.shutDown();
-            copied.shutDown();
-            String declared = copy(copied.data(), folder.resolve("declared"));
-            String undeclared = copy(copied.data(), folder.resolve("undeclared"));
-            cluster.start(copied);
-            copied.awaitReady();
-            eventually(cluster, copied, "put changed new");
-            eventually(cluster, copied, "del deleted");
-            copied.shutDown();
+        try (Cluster started = Cluster.start(
+                folder, ClusterPlan.of(3, Trial.SEED).withSlots(SLOTS).inThisJvmExcept(3))) {
+            cluster = started;
+            ClusterNode current = cluster.node(1);
+            ClusterNode behind = cluster.node(2);
+            ClusterNode copied = cluster.node(3);
+            succeeds(current, "mput changed=old deleted=old --w 3");
+            assertThat(behind.stop()).isZero();
+            assertThat(copied.stop()).isZero();
+            Path declared = copy(copied.folder().resolve("data"), folder.resolve("declared"));
+            Path undeclared = copy(copied.folder().resolve("data"), folder.resolve("undeclared"));
+            start(copied, "");
+            succeeds(copied, "put changed new");
+            succeeds(copied, "del deleted");
+            assertThat(copied.stop()).isZero();
 
             // A peer remembers the later run, so the node finds out before it serves.
-            cluster.start(copied, "--dir", undeclared);
-            copied.awaitReady();
-            copied.awaitLine("an older copy of its data was restored");
-            assertThat(cluster.metric(copied, "recovering_slots")).isEqualTo(16);
+            start(copied, "--dir '" + undeclared + "'");
+            await().untilAsserted(
+                            () -> assertThat(copied.logText()).contains("an older copy of its data was restored"));
+            assertThat(copied.metric("recovering_slots")).isEqualTo(SLOTS);
             copied.kill();
-            current.kill();
+            assertThat(current.stop()).isZero();
 
             // No running node remembers it, so the operator has to say it.
-            cluster.start(behind);
-            cluster.start(copied, "--dir", declared, "--recover");
-            behind.awaitReady();
-            copied.awaitReady();
-            assertThat(Path.of(declared, "recover")).doesNotExist();
-            eventually(cluster, copied, "put other value");
-            assertThat(cluster.kvctl(copied, "--timeout 2s get changed").exitCode())
-                    .isNotIn(0, 4);
-            assertThat(cluster.kvctl(behind, "--timeout 2s get deleted").exitCode())
-                    .isNotIn(0, 4);
+            behind.start();
+            start(copied, "--dir '" + declared + "' --recover");
+            assertThat(declared.resolve("recover")).doesNotExist();
+            succeeds(copied, "put other value");
+            assertThat(kvctl(copied, "--timeout 2s get changed").exitCode()).isNotIn(0, 4);
+            assertThat(kvctl(behind, "--timeout 2s get deleted").exitCode()).isNotIn(0, 4);
 
-            cluster.start(current);
-            cluster.awaitHealthy();
-            assertThat(cluster.succeeds(copied, "get changed --r 1")).startsWith("new");
-            assertThat(cluster.kvctl(copied, "get deleted --r 1").exitCode()).isEqualTo(4);
+            current.start();
+            awaitRecovered();
+            assertThat(succeeds(copied, "get changed --r 1").out()).startsWith("new");
+            assertThat(kvctl(copied, "get deleted --r 1").exitCode()).isEqualTo(4);
 
             // An empty disk is no older copy.
-            copied.shutDown();
-            cluster.start(copied, "--dir", folder.resolve("empty").toString());
-            cluster.awaitHealthy();
-            copied.awaitLine("takes a boot number above");
-            assertThat(copied.log()).doesNotContain("ERROR");
+            assertThat(copied.stop()).isZero();
+            int logged = copied.logText().length();
+            start(copied, "--dir '" + folder.resolve("empty") + "'");
+            awaitRecovered();
+            await().untilAsserted(
+                            () -> assertThat(copied.logText().substring(logged)).contains("takes a boot number above"));
+            assertThat(copied.logText().substring(logged)).doesNotContain("ERROR");
         }
     }
 
-    /** A node that has just started may not be connected to its peers yet. */
-    private static void eventually(SeededCluster cluster, SeededNode node, String words) {
-        await().atMost(SeededCluster.PATIENCE).untilAsserted(() -> cluster.succeeds(node, words));
+    /** @param options of {@code kvnode run}, as a shell reads them */
+    private void start(ClusterNode node, String options) throws IOException {
+        int logged = node.logText().length();
+        node.launchedBy("sh", "-c", "exec \"$@\" " + options, "sh");
+        node.start();
+        await().untilAsserted(() -> assertThat(node.logText().substring(logged)).contains(" ready client="));
+        cluster.awaitReady();
     }
 
-    private static String copy(Path from, Path to) throws Exception {
+    private void awaitRecovered() {
+        cluster.awaitReady();
+        await("no node recovers")
+                .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("recovering_slots") == 0));
+    }
+
+    private Ended kvctl(ClusterNode node, String words) {
+        return cluster.operator().kvctl(node.clientAddress(), words.split(" "));
+    }
+
+    private Ended succeeds(ClusterNode node, String words) {
+        return cluster.operator().succeeds(node.clientAddress(), words.split(" "));
+    }
+
+    private static Path copy(Path from, Path to) throws Exception {
         assertThat(new ProcessBuilder("cp", "-a", from.toString(), to.toString())
                         .start()
                         .waitFor())
                 .isZero();
-        return to.toString();
+        return to;
     }
 }
