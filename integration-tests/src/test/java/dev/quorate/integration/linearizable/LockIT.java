@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.cluster.Cluster;
-import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.SharedCluster;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.Signals;
 import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,22 +24,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How {@code kvctl lock} treats its command. Tests that send signals run kvctl as a process, and the others in this JVM. */
-@ExtendWith(NodeLogs.class)
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@ExtendWith({NodeLogs.class, SharedCluster.Extension.class})
 final class LockIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-
     /** Ignores SIGTERM, as does its child. It names the child in the file {@code $0}, and notes SIGUSR1 in {@code $0.usr1}. */
     private static final String STUBBORN_JOB =
             "trap '' TERM; trap ': >$0.usr1' USR1; sleep 300 & echo $! >$0.new; mv $0.new $0; until wait; do :; done";
@@ -51,16 +46,9 @@ final class LockIT {
     private final List<ProcessHandle> started = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path nodes) throws IOException {
-        cluster = Cluster.start(nodes, ClusterPlan.of(1, 141));
-        cluster.administer("bucket", "create", "locks", "--type", "linearizable");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
+    static void createBucket(SharedCluster shared) {
+        cluster = shared.cluster();
+        cluster.createBucket("locks", "--type", "linearizable");
     }
 
     @AfterEach
@@ -73,7 +61,7 @@ final class LockIT {
         Path file = folder.resolve("fence");
         long earlier;
         try (QuorateClient client = client();
-                Lease lease = client.bucket("locks").lease("job", PATIENCE)) {
+                Lease lease = client.bucket("locks").lease("job", Duration.ofHours(1))) {
             earlier = lease.fence();
             assertThat(exitsWith(6, "lock job -b locks -- touch", file.toString()))
                     .contains("another holder");
@@ -174,7 +162,7 @@ final class LockIT {
 
         for (String name : List.of("HUP", "USR1", "USR2", "ALRM", "WINCH", "TERM")) {
             Signals.send(name, lock.toHandle());
-            await("SIG" + name).atMost(PATIENCE).until(() -> Files.exists(folder.resolve("job." + name)));
+            await("SIG" + name).until(() -> Files.exists(folder.resolve("job." + name)));
         }
         assertThat(exitsWith(6, "lock service -b locks -- true")).contains(":" + lock.pid() + "'");
         Files.delete(file);
@@ -190,7 +178,7 @@ final class LockIT {
 
         lock.destroyForcibly();
 
-        await().atMost(PATIENCE).until(() -> !runs(child));
+        await().until(() -> !runs(child));
         exitsWith(0, "get killed -b locks");
     }
 
@@ -200,7 +188,7 @@ final class LockIT {
         ProcessHandle child = supervisedChildOf(lock);
 
         Signals.send("STOP", lock.toHandle());
-        await().atMost(PATIENCE).until(() -> !runs(child));
+        await().until(() -> !runs(child));
         Signals.send("CONT", lock.toHandle());
 
         assertThat(lock.waitFor()).isEqualTo(8);
@@ -219,8 +207,7 @@ final class LockIT {
 
         lock.destroy();
 
-        await().atMost(PATIENCE)
-                .until(() -> Files.readString(folder.resolve("said")).contains("sudo kill " + command.pid()));
+        await().until(() -> Files.readString(folder.resolve("said")).contains("sudo kill " + command.pid()));
         exitsWith(6, "lock sudo -b locks -- true");
         command.destroy();
         assertThat(lock.waitFor()).isEqualTo(143);
@@ -231,20 +218,28 @@ final class LockIT {
     private ProcessHandle supervisedChildOf(Process lock) throws Exception {
         ProcessHandle child = processNamedIn(folder.resolve("job"));
         Signals.send("USR1", lock.toHandle());
-        await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("job.usr1")));
+        await().until(() -> Files.exists(folder.resolve("job.usr1")));
         return child;
     }
 
     private Process lock(String keyAndOptions, String script) throws IOException {
         // The build may run under nohup, and kvctl leaves an ignored signal ignored.
-        return lock(List.of("env", "--default-signal"), keyAndOptions, script);
+        return lock(
+                List.of(
+                        "perl",
+                        "-e",
+                        "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT TERM USR1 USR2 ALRM WINCH); exec @ARGV",
+                        "--"),
+                keyAndOptions,
+                script);
     }
 
     /** The script has the file {@code job} as {@code $0}. */
     private Process lock(List<String> wrapper, String keyAndOptions, String script) throws IOException {
         List<String> command = new ArrayList<>(wrapper);
         command.addAll(Programs.kvctl());
-        command.addAll(List.of(("lock -b locks --timeout 30s " + keyAndOptions).split(" ")));
+        command.addAll(
+                List.of(("lock -b locks --timeout " + Patience.LIMIT.toSeconds() + "s " + keyAndOptions).split(" ")));
         command.addAll(List.of(
                 "-e",
                 cluster.seeds(),
@@ -263,7 +258,7 @@ final class LockIT {
     }
 
     private ProcessHandle processNamedIn(Path file) throws IOException {
-        await().atMost(PATIENCE).until(() -> Files.exists(file) && Files.size(file) > 0);
+        await().until(() -> Files.exists(file) && Files.size(file) > 0);
         ProcessHandle process =
                 ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).orElseThrow();
         started.add(process);
