@@ -2,18 +2,22 @@ package dev.quorate.ycsb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import site.ycsb.Client;
 
 class LoadPhaseTest {
+    /** Nothing listens there. */
+    private static final String ADDRESS = "127.0.0.1:" + FreePorts.next();
+
     private record Result(int exitCode, String output) {}
 
-    /** Nothing listens on port 1. */
     private static Result ycsb(String phase, String... properties) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -35,16 +39,18 @@ class LoadPhaseTest {
     }
 
     @Test
+    @Tag("full")
     void aLoadThatEndsEarlyIsAFailure() throws Exception {
-        Result load = ycsb(
-                "-load", "quorate.nodes=127.0.0.1:1", "quorate.timeout=200", "quorate.patience=0", "recordcount=3");
+        Result load =
+                ycsb("-load", "quorate.nodes=" + ADDRESS, "quorate.timeout=200", "quorate.patience=0", "recordcount=3");
         assertThat(load.exitCode()).as(load.output()).isEqualTo(1);
         assertThat(load.output()).contains("the load is incomplete: it ended at usertable/user");
     }
 
     @Test
+    @Tag("full")
     void aRunThatCannotBeginIsAFailure() throws Exception {
-        Result run = ycsb("-t", "quorate.node=127.0.0.1:1");
+        Result run = ycsb("-t", "quorate.node=" + ADDRESS);
         assertThat(run.exitCode()).as(run.output()).isEqualTo(1);
         assertThat(run.output()).contains("there is no property quorate.node");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
+import dev.quorate.testing.FreePorts;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ class SharedClientTest {
     @Test
     void theFirstOpensItAndTheLastClosesIt() throws Exception {
         Properties properties = new Properties();
-        properties.setProperty("quorate.nodes", "127.0.0.1:1");
+        properties.setProperty("quorate.nodes", "127.0.0.1:" + FreePorts.next());
         Settings settings = Settings.of(properties);
 
         QuorateClient first = SharedClient.acquire(settings);
