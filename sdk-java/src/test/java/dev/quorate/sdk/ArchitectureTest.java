@@ -1,6 +1,5 @@
 package dev.quorate.sdk;
 
-import static com.tngtech.archunit.core.importer.ImportOption.Predefined.DO_NOT_INCLUDE_TESTS;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -27,8 +26,9 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String SDK = "dev.quorate.sdk";
 
-    private static final JavaClasses CLASSES =
-            new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages(SDK);
+    /** Without the tests. An import by package would search every jar of the class path. */
+    static final JavaClasses CLASSES = new ClassFileImporter()
+            .importUrl(QuorateClient.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
     void publicApiIsMadeOfItselfAndTheJdk() {
@@ -49,6 +49,16 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.grpc..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlySystemTimeReadsTheMachinesMonotonicClock() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("SystemTime")
+                .should()
+                .callMethod(System.class, "nanoTime")
                 .check(CLASSES);
     }
 

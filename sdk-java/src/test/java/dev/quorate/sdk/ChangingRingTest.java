@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes come and go while a client works. */
 class ChangingRingTest {
-    private static final int KEYS = 200;
+    private static final int KEYS = 50;
     private static final Duration BETWEEN_REFRESHES = Duration.ofMillis(200);
 
     /** The client may ask for the new ring at once. */

@@ -75,6 +75,14 @@ final class ClientProbe {
         awaitNode(node.address(), Node::isConnected);
     }
 
+    /** Returns once the node has greeted, and the client has the pong of each ping on that stream. */
+    void awaitPong(FakeNode from) {
+        awaitNode(
+                from.address(),
+                node -> node.isConnected()
+                        && !(Boolean) field(field(field(node.connection, "stream"), "lag"), "pingOpen"));
+    }
+
     void awaitShare(String address, int share) {
         awaitNode(address, node -> node.connection.share() == share);
     }

@@ -99,6 +99,7 @@ class LateNodeTest implements Closeable {
 
     private void greetAndMakeTheSickNodeLate() {
         greet(fit);
+        probe.awaitPong(fit);
         time.advance(UNTIL_LATE);
     }
 
@@ -106,7 +107,7 @@ class LateNodeTest implements Closeable {
     private void answerPings(FakeNode node, int pings) {
         for (int i = 0; i < pings; i++) {
             time.advance(BETWEEN_PINGS);
-            probe.awaitMessage(node);
+            probe.awaitPong(node);
         }
     }
 
@@ -229,7 +230,7 @@ class LateNodeTest implements Closeable {
         probe.awaitShare(fit.address(), 0);
         greet(third);
         time.advance(BETWEEN_PINGS.minus(UNTIL_LATE));
-        probe.awaitMessage(fit);
+        probe.awaitPong(fit);
         answerPings(fit, 9);
         assertNextAttemptAfter(UNTIL_LATE); // one second after the hedge
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import dev.quorate.proto.kv.v1.BucketType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
@@ -143,9 +141,7 @@ class NullArgumentsTest {
 
     private static List<Executable> publicApi() throws ClassNotFoundException {
         List<Executable> api = new ArrayList<>();
-        for (JavaClass found : new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("dev.quorate.sdk")) {
+        for (JavaClass found : ArchitectureTest.CLASSES) {
             if (!found.getPackageName().equals("dev.quorate.sdk")
                     || !found.getModifiers().contains(JavaModifier.PUBLIC)) {
                 continue;

@@ -204,20 +204,14 @@ class QueryTest {
 
     @Test
     void isHedgedAtAnotherOwnerAsSoonAsItsNodeIsLate() {
-        cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
         cluster.nodes.forEach(node -> node.offersPings = true);
         AtomicInteger pages = new AtomicInteger();
         try (QuorateClient patient =
                 cluster.builder().attemptTimeout(Duration.ofSeconds(30)).build()) {
             Bucket<byte[]> messages = patient.bucket("messages");
             messages.get("chat/0");
-            await().until(() -> cluster.nodes.stream().allMatch(node -> node.pings.get() == 1));
-            ClientProbe probe = new ClientProbe(patient);
-            for (FakeNode node : cluster.nodes) {
-                node.announceShare(99); // it arrives after the pong
-                probe.awaitShare(node.address(), 99);
-                node.withholdPongs();
-            }
+            cluster.nodes.forEach(new ClientProbe(patient)::awaitPong);
+            cluster.nodes.forEach(FakeNode::withholdPongs);
             cluster.nodes.forEach(node -> node.reaction =
                     request -> pages.incrementAndGet() > 1 ? new Reaction.Serve() : new Reaction.Silence());
 
