@@ -8,12 +8,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each mistake takes one rule from the SDK, and one of its tests must notice. */
-@Tag("full")
 class PlantedMistakesTest {
     enum Mistake {
         LATEST_IS_NOT_REPEATED,

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +52,6 @@ class StepsLawTest {
     }
 
     @ParameterizedTest
-    @Tag("full")
     @WithMistakes
     @ValueSource(strings = {"ANSWERS_EARLY", "JOINS_A_RUNNING_READ", "REPEATS_AN_UNKNOWN_WRITE"})
     void aPlantedMistakeIsCaught(String mistake) {

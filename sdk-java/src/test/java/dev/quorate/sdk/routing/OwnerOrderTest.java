@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnerOrderTest {
@@ -56,7 +55,6 @@ class OwnerOrderTest {
     }
 
     @Test
-    @Tag("full")
     @WithMistakes
     void theVectorsCatchAMistakeInTheDraw() throws IOException {
         drawsAgreeWithTheVectors();
