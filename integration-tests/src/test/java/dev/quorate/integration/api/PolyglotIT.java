@@ -4,25 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.SecureNode;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.ToolCache;
+import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,18 +41,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the examples in other languages, and YCSB, against real nodes, as users do. Installs their packages below {@code target/}. If a language or
+ * Runs the examples in other languages, and YCSB, against real nodes, as users do. Their packages stay in the {@link ToolCache}. If a language or
  * its package registry is missing, the example is skipped, and the log names it.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class PolyglotIT {
-    private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
+    private static final Path REPOSITORY = Tools.REPOSITORY;
     private static final Path EXAMPLES = REPOSITORY.resolve("examples");
-    private static final Path WORK = REPOSITORY.resolve("integration-tests/target/examples");
-    private static final Duration INSTALL_PATIENCE = Duration.ofMinutes(4);
 
     private static final int OUT_OF_REACH = 75;
+
+    /** The lines of the guide that install packages. */
+    private static final Pattern INSTALLS = Pattern.compile("(?m)^.* (install|-m venv) .*\n");
+
     /** What the settings for several nodes use besides. */
     private static final String GO_IMPORTS = Stream.of(
                     "grpc", "grpc/backoff", "grpc/keepalive", "grpc/resolver", "grpc/resolver/manual")
@@ -67,7 +72,7 @@ final class PolyglotIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 71));
+        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 71).inThisJvm());
         SecureNode node = SecureNode.start(folder.resolve("secure"));
         secure = node.cluster();
         credentials = Map.of("KVCTL_CA", node.ca().toString(), "KVCTL_TOKEN", node.token());
@@ -85,9 +90,7 @@ final class PolyglotIT {
 
     @Test
     void python() throws Exception {
-        assumeInstalled("python3", "--version");
-        assumeInstalled("python3", "-m", "venv", "--help");
-        Ended example = run("python");
+        Ended example = run("python", Tools.pythonExample());
         assertThat(example.out().lines())
                 .containsExactly(
                         "put milk: replicas asked for 2",
@@ -100,9 +103,7 @@ final class PolyglotIT {
 
     @Test
     void node() throws Exception {
-        assumeInstalled("node", "--version");
-        assumeInstalled("npm", "--version");
-        Ended example = run("node");
+        Ended example = run("node", Tools.nodeExample());
         assertThat(example.out().lines())
                 .containsExactly(
                         "put milk: replicas asked for 2",
@@ -116,14 +117,18 @@ final class PolyglotIT {
     /** The first programs of docs/clients.md and the lines below them, in an empty folder, and again with the settings for several nodes. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    Java       | java    | First.java |
-                    Python     | python3 | first.py   | channel =
-                    TypeScript | npm     | first.mts  | const store =
-                    Go         | go      | first.go   | connection, err :=
+                    Java       | First.java |
+                    Python     | first.py   | channel =
+                    TypeScript | first.mts  | const store =
+                    Go         | first.go   | connection, err :=
                     """)
-    void theGuideLeadsToAFirstValue(String language, String tool, String file, @Nullable String connects)
-            throws Exception {
-        assumeInstalled("sh", "-c", "PATH=" + path() + "; command -v " + tool);
+    void theGuideLeadsToAFirstValue(String language, String file, @Nullable String connects) throws Exception {
+        String version = switch (language) {
+            case "Python" -> Tools.pythonVersion();
+            case "TypeScript" -> Tools.nodeVersion();
+            case "Go" -> Tools.probe("go version");
+            default -> "";
+        };
         String guide = withOwnAddresses("docs/clients.md");
         Matcher section = Pattern.compile(
                         Pattern.quote("    cp $QUORATE/examples/first/" + file + " .\n") + "((?:    [^\n]*\n)+)")
@@ -131,10 +136,15 @@ final class PolyglotIT {
         assertThat(section.find()).as("commands for %s", language).isTrue();
         String program = withOwnAddresses("examples/first/" + file);
         String commands = section.group(1);
-        Path work = Files.createDirectory(folder.resolve("first-" + tool));
+        Path work = Files.createDirectory(folder.resolve("first-" + language));
         Files.writeString(work.resolve(file), program);
-        // What comes from a registry may be out of reach; everything else has to work.
-        String script = commands.replaceAll("(?m)^.* (install|tidy)\\b.*$", "$0 || exit " + OUT_OF_REACH);
+        String installs =
+                INSTALLS.matcher(commands).results().map(MatchResult::group).collect(Collectors.joining());
+        if (!installs.isEmpty()) {
+            linkInto(work, installed("first-" + language, installs, version));
+        }
+        String script =
+                INSTALLS.matcher(commands).replaceAll("").replaceAll("(?m)^.* tidy$", "$0 || exit " + OUT_OF_REACH);
         assertThat(shell(script, work).out()).contains("hello");
 
         String lastCommand = commands.strip().replaceFirst("(?s).*\n", "");
@@ -157,8 +167,32 @@ final class PolyglotIT {
             assertThat(shell(lastCommand, work).out()).contains("hello");
         }
         if (language.equals("TypeScript")) {
-            shell("npm install typescript || exit " + OUT_OF_REACH, work);
-            shell("npx tsc --noEmit --strict --skipLibCheck --module nodenext --types node " + file, work);
+            Path compiler = installed("typescript", "npm install typescript", version);
+            shell(
+                    compiler + "/node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext --types node "
+                            + file,
+                    work);
+        }
+    }
+
+    /**
+     * A folder in which these commands have run. They name no versions, so they run again each month. A registry may be out of reach, but all later
+     * commands have to work.
+     */
+    private static Path installed(String name, String commands, String languageVersion)
+            throws IOException, InterruptedException {
+        List<String> versions =
+                List.of(commands, languageVersion, YearMonth.now(ZoneOffset.UTC).toString());
+        String script =
+                "export GOBIN=$PWD/bin\n" + commands.replaceAll("(?m)^.* install .*$", "$0 || exit " + OUT_OF_REACH);
+        return ToolCache.folderOf(name, versions, place -> shell(script, place));
+    }
+
+    private static void linkInto(Path work, Path installed) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(installed)) {
+            for (Path entry : entries) {
+                Files.createSymbolicLink(work.resolve(entry.getFileName()), entry);
+            }
         }
     }
 
@@ -197,7 +231,9 @@ final class PolyglotIT {
                     }
                 }
                 """);
-        assertThat(shell("javac -d . Shop.java $QUORATE/examples/java/Cart.java; java Shop", work)
+        assertThat(shell(
+                                "javac -J-XX:TieredStopAtLevel=1 -d . Shop.java $QUORATE/examples/java/Cart.java; java Shop",
+                                work)
                         .out())
                 .isEqualTo("[butter] true\n");
     }
@@ -210,10 +246,8 @@ final class PolyglotIT {
                 "cp -r $PROTO proto; protoc -I proto --descriptor_set_out=all $(find proto/quorate -name '*.proto')",
                 work);
 
-        assumeInstalled("npm", "--version");
-        shell(
-                "npm install --silent --no-audit --no-fund @bufbuild/buf @grpc/proto-loader || exit " + OUT_OF_REACH,
-                work);
+        linkInto(
+                work, installed("protocol-tools", "npm install @bufbuild/buf @grpc/proto-loader", Tools.nodeVersion()));
         shell("node_modules/.bin/buf lint proto", work);
         shell(
                 "node -e \"require('@grpc/proto-loader').loadSync('quorate/kv/v1/kv_service.proto', { includeDirs: ['proto'] })\"",
@@ -226,6 +260,7 @@ final class PolyglotIT {
         Ended example = Programs.run(
                 List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
                         "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider",
                         "-Dslf4j.internal.verbosity=WARN",
                         "-cp",
@@ -256,7 +291,6 @@ final class PolyglotIT {
 
     /** YCSB derives values from key and field, and verifies them on reads. */
     @Test
-    @Extended
     void ycsb() throws Exception {
         assertThat(ycsb("a", "-load")).isEqualTo(Map.of("INSERT OK", 200));
 
@@ -308,7 +342,7 @@ final class PolyglotIT {
                 EXAMPLES.resolve("ycsb/workloads/" + workload + ".properties").toString()));
         for (String property : List.of(
                 "quorate.nodes=" + nodes.seeds(),
-                "quorate.timeout=10000",
+                "quorate.timeout=30000",
                 "recordcount=200",
                 "operationcount=300",
                 "threadcount=16",
@@ -329,22 +363,17 @@ final class PolyglotIT {
         return outcomes;
     }
 
-    private static Ended run(String language) throws IOException, InterruptedException {
-        Path work = Files.createDirectories(WORK.resolve(language));
+    private static Ended run(String language, Path work) throws IOException, InterruptedException {
         Map<String, String> environment = Map.of("WORK", work.toString());
         String script = EXAMPLES.resolve(language).resolve("run.sh").toString();
-        Ended installed = Programs.run(List.of(script, "--install"), environment, work, INSTALL_PATIENCE);
-        assumeThat(installed.exitCode())
-                .as("the %s example is skipped: its packages cannot be installed here:\n%s", language, installed)
-                .isZero();
-        Ended example = Programs.run(
-                List.of(script, cluster.node(1).clientAddress()), environment, work, Duration.ofMinutes(1));
+        Ended example =
+                Programs.run(List.of(script, cluster.node(1).clientAddress()), environment, work, Patience.LIMIT);
         assertThat(example.exitCode()).as("%s", example).isZero();
         Ended withToken = Programs.run(
                 List.of(script, secure.seeds().replace("127.0.0.1", "localhost")),
                 withCredentials(environment),
                 work,
-                Duration.ofMinutes(1));
+                Patience.LIMIT);
         assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
         return example;
     }
@@ -372,26 +401,23 @@ final class PolyglotIT {
     /** Skips the test if the script ends with {@link #OUT_OF_REACH}; any other failure is one. */
     private static Ended shell(String script, Path work) throws IOException, InterruptedException {
         Map<String, String> environment = withCredentials(Map.of(
-                "PATH", path(),
-                "QUORATE", REPOSITORY.toString(),
-                "PROTO", REPOSITORY.resolve("proto/src/main/proto").toString()));
-        Ended ended = Programs.run(List.of("sh", "-ec", script), environment, work, INSTALL_PATIENCE);
+                "PATH",
+                work.resolve("bin") + ":" + path(),
+                "JDK_JAVA_OPTIONS",
+                "-XX:TieredStopAtLevel=1",
+                "npm_config_audit",
+                "false",
+                "PIP_DISABLE_PIP_VERSION_CHECK",
+                "1",
+                "QUORATE",
+                REPOSITORY.toString(),
+                "PROTO",
+                REPOSITORY.resolve("proto/src/main/proto").toString()));
+        Ended ended = Programs.run(List.of("sh", "-ec", script), environment, work, Tools.INSTALL_PATIENCE);
         assumeThat(ended.exitCode())
                 .as("skipped: a package registry is out of reach:\n%s", ended)
                 .isNotEqualTo(OUT_OF_REACH);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended;
-    }
-
-    private static void assumeInstalled(String... command) throws InterruptedException {
-        String absent = "skipped: '" + String.join(" ", command) + "' does not work here";
-        try {
-            assumeThat(Programs.run(List.of(command), Map.of()).exitCode())
-                    .as(absent)
-                    .isZero();
-        } catch (IOException notFound) {
-            System.out.println("PolyglotIT: " + absent);
-            assumeThat(true).as(absent).isFalse();
-        }
     }
 }

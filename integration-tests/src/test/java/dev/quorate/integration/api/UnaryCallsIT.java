@@ -1,18 +1,19 @@
 package dev.quorate.integration.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
-import dev.quorate.integration.Extended;
+import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.process.Programs;
-import dev.quorate.integration.sdk.Sdk;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.ToolCache;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
@@ -30,9 +31,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The gRPC libraries of five languages get the same answers with and without {@code limits.unaryShortcut}. A language that is not
@@ -41,25 +43,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>Each program in {@code src/test/calls} reads lines of method, request, compression, and name and value of a header. It prints the status, the answer
  * or the details of the error, and the error's message. Bytes and messages are in hex, behind an {@code x}.
  */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class UnaryCallsIT {
     private static final HexFormat HEX = HexFormat.of();
     private static final String PLAIN = "identity x-trace 1";
 
-    /** For each program, a script that succeeds if its language is installed. */
-    private static final Map<String, String> PROBES = Map.of(
-            "Call.java",
-            "java -version",
-            "call.py",
-            "python3 -c 'import ensurepip'",
-            "call.go",
-            "go version",
-            "call.mjs",
-            "npm --version",
-            "call.cc",
-            "g++ --version; pkg-config --exists grpc++");
+    private static final String PROGRAMS = "integration-tests/src/test/calls/";
 
     private final List<Cluster> clusters = new ArrayList<>();
 
@@ -81,7 +72,7 @@ final class UnaryCallsIT {
             String settings = "replication: {maxRecord: 64KiB}\nlimits: {unaryShortcut: " + shortcut + "}\n";
             clusters.add(Cluster.start(
                     folder.resolve("" + shortcut),
-                    ClusterPlan.plaintextAtLevelOne(1, 75).withSettings(settings)));
+                    ClusterPlan.plaintextAtLevelOne(1, 75).inThisJvm().withSettings(settings)));
         }
     }
 
@@ -122,28 +113,17 @@ final class UnaryCallsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            Call.java | :                                                            | java -cp "$(cat "$REPOSITORY"/cli/target/kvctl.classpath)" Call.java
-            call.py   | python3 -m venv venv; venv/bin/pip install grpcio            | venv/bin/python call.py
-            call.go   | go mod init call; go mod tidy; go build -o call              | ./call
-            call.mjs  | npm install @grpc/grpc-js                                    | node call.mjs
-            call.cc   | g++ -o call call.cc $(pkg-config --cflags --libs grpc++)     | ./call
-            """)
-    void theShortcutChangesNoAnswer(String file, String build, String run, @TempDir Path work) throws Exception {
-        String probe = PROBES.get(file);
-        assumeTrue(
-                Programs.run(List.of("sh", "-ec", probe), Map.of()).exitCode() == 0,
-                "'" + probe + "' does not work here");
+    @ValueSource(strings = {"Call.java", "call.py", "call.go", "call.mjs", "call.cc"})
+    void theShortcutChangesNoAnswer(String file, @TempDir Path work) throws Exception {
+        String run = prepare(file, work);
         List<Call> calls = calls(ByteString.copyFromUtf8(file));
-        Files.copy(Sdk.REPOSITORY.resolve("integration-tests/src/test/calls").resolve(file), work.resolve(file));
         Files.writeString(work.resolve("calls"), calls.stream().map(Call::line).collect(Collectors.joining()));
-        Sdk.succeed(build, work, work);
         ClusterNode withShortcut = clusters.get(0).node(1);
         double before = withShortcut.metric("client_shortcut_calls_total");
 
         List<List<String>> errors = new ArrayList<>();
         for (Cluster cluster : clusters) {
-            List<String> results = Sdk.succeed(run + " " + cluster.seeds() + " <calls", work, work)
+            List<String> results = succeed(run + " " + cluster.seeds() + " <calls", work)
                     .out()
                     .lines()
                     .toList();
@@ -165,6 +145,58 @@ final class UnaryCallsIT {
         double taken = withShortcut.metric("client_shortcut_calls_total") - before;
         System.out.printf("UnaryCallsIT: %s: %.0f of %d calls took the shortcut%n", file, taken, calls.size());
         assertThat(taken).isPositive();
+    }
+
+    /** Returns the command that runs the program in that folder. */
+    private static String prepare(String file, Path work) throws IOException, InterruptedException {
+        Files.writeString(work.resolve(file), Tools.text(PROGRAMS + file));
+        return switch (file) {
+            case "Call.java" -> {
+                String libraries = Tools.text("cli/target/kvctl.classpath").strip();
+                Path bin = Path.of(System.getProperty("java.home"), "bin");
+                Path classes = built(
+                        file,
+                        bin + "/javac -cp " + ShellWord.of(libraries) + " Call.java",
+                        Runtime.version().toString());
+                yield bin + "/java -XX:TieredStopAtLevel=1 -cp " + ShellWord.of(classes + ":" + libraries) + " Call";
+            }
+            case "call.py" -> Tools.pythonExample() + "/venv/bin/python call.py";
+            case "call.mjs" -> {
+                Files.createSymbolicLink(
+                        work.resolve("node_modules"), Tools.nodeExample().resolve("node_modules"));
+                yield "node call.mjs";
+            }
+            case "call.go" ->
+                built(
+                                file,
+                                "cp \"$REPOSITORY\"/sdk-go/go.mod \"$REPOSITORY\"/sdk-go/go.sum .; go build -o call",
+                                Tools.probe("go version") + Tools.text("sdk-go/go.mod"))
+                        + "/call";
+            default ->
+                built(
+                                file,
+                                "g++ -o call call.cc $(pkg-config --cflags --libs grpc++)",
+                                Tools.probe("g++ --version; pkg-config --modversion grpc++"))
+                        + "/call";
+        };
+    }
+
+    private static Path built(String file, String script, String versions) throws IOException, InterruptedException {
+        String source = Tools.text(PROGRAMS + file);
+        return ToolCache.folderOf(file, List.of(source, script, versions), folder -> {
+            Files.writeString(folder.resolve(file), source);
+            succeed(script, folder);
+        });
+    }
+
+    private static Ended succeed(String script, Path folder) throws IOException, InterruptedException {
+        Ended ended = Programs.run(
+                List.of("sh", "-ec", script),
+                Map.of("REPOSITORY", Tools.REPOSITORY.toString()),
+                folder,
+                Tools.INSTALL_PATIENCE);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
     }
 
     private static String outcome(Call call, String result) throws IOException {
