@@ -25,6 +25,7 @@ const (
 	ms = time.Millisecond
 
 	balancerAddress = "127.0.0.1:9"
+	fakeClusterID   = "fake"
 )
 
 // fakeCluster has three nodes in memory, on virtual time. They own every key in the order of their numbers.
@@ -58,6 +59,10 @@ type behaviour struct {
 	// earlier makes it a node of a release without pings.
 	earlier bool
 	dead    bool
+	// foreign makes it greet as a node of another cluster.
+	foreign bool
+	// contests reports each put as one that has met a rival.
+	contests bool
 	// The node does nothing before frozenUntil.
 	frozenUntil time.Time
 	// distance delays pongs and answers, and work delays answers further.
@@ -184,7 +189,7 @@ func (f *fakeCluster) dial(ctx context.Context, address string) (net.Conn, error
 }
 
 func (f *fakeCluster) topology() *kvpb.Topology {
-	topology := &kvpb.Topology{Epoch: 1, Level: changesLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
+	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: changesLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
 	for _, m := range f.nodes {
 		topology.Nodes = append(topology.Nodes, &kvpb.Topology_Node{ClientAddress: m.address()})
 	}
@@ -281,7 +286,11 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 		response.Share = m.behaves().share
 		_ = stream.SendMsg(response)
 	}
-	send(&kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: !m.behaves().earlier}})
+	greeting := &kvpb.PipelineResponse_Greeting{ClusterId: fakeClusterID, Boot: 1, Pings: !m.behaves().earlier}
+	if m.behaves().foreign {
+		greeting.ClusterId = "another"
+	}
+	send(&kvpb.PipelineResponse{Greeting: greeting})
 	m.cluster.mu.Lock()
 	m.streams = append(m.streams, send)
 	m.routing = metadata.ValueFromIncomingContext(stream.Context(), "quorate-routing")
@@ -326,7 +335,7 @@ func (m *member) perform(b behaviour, operation *kvpb.PipelineRequest_Operation)
 		answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{Context: []byte("absent")}}
 	case *kvpb.PipelineRequest_Operation_Put:
 		request = op.Put
-		response := &kvpb.PutResponse{Context: op.Put.GetValue(), Report: &kvpb.Report{Coordinator: fmt.Sprint(m.number)}}
+		response := &kvpb.PutResponse{Context: op.Put.GetValue(), Report: &kvpb.Report{Coordinator: fmt.Sprint(m.number), Contested: b.contests}}
 		if op.Put.GetBucket() == typeLinearizable {
 			response.Version = 1
 		}

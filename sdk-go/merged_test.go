@@ -21,6 +21,13 @@ func TestACounterBeyondInt64IsNotCutOff(t *testing.T) {
 	}
 }
 
+func TestAChangeSupersedesAnEntryOfAClockThatIsAhead(t *testing.T) {
+	state := mergedValue{}
+	state.changeTo(entries{"city": "Oslo"}, 9000)
+	state.changeTo(entries{"city": "Rome"}, 1000)
+	expectEqual(t, state["city"].GetStamp(), 9001)
+}
+
 func TestASetRefusesAnItemThatIsNotUTF8(t *testing.T) {
 	if _, data, err := Set().encodeChange(nil, []string{"\xff"}, "writer"); err == nil {
 		t.Errorf("got %x, want an error", data)

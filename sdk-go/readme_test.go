@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The first program of the README is left out here, because SdkIT installs and runs it.
+// The first program of the README is left out here, because GoSdkIT installs and runs it.
 func TestTheSnippetsOfTheReadmeAreCompiledExamples(t *testing.T) {
 	withoutTabs := func(path string) string {
 		text, err := os.ReadFile(path)

@@ -266,3 +266,13 @@ func TestAClientThatReachesTheMembersKeepsItsConnections(t *testing.T) {
 		expectEqual(t, f.nodes[0].takeDials(), 0)
 	})
 }
+
+func TestNothingIsSentToAnotherClusterThatHasTheAddressOfAnOwner(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) { b.foreign = true })
+		f.useSeed(f.nodes[1].address())
+		f.warmUp()
+		noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
+		f.expectSeen("1#1")
+	})
+}

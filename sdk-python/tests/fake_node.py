@@ -90,7 +90,7 @@ class FakeNode:
         return pb.GetTopologyResponse(topology=topology)
 
     def _scan(self, request: pb.ScanRequest, _: object) -> pb.ScanResponse:
-        keys = sorted((key_hash(HASH_SEED, 1, key), key) for key in self.siblings)
+        keys = sorted((key_hash(HASH_SEED, 1, key, self.separator), key) for key in self.siblings)
         page = pb.ScanResponse()
         for place, key in [pair for pair in keys if pair[0] > request.page_token][: request.page_size or None]:
             page.entries.add(key=key, siblings=self.siblings[key])

@@ -184,6 +184,24 @@ class ChoiceTest(VirtualTestCase):
         await self.views.increment("key")
         self.assertEqual(self.counts(), [3, 0, 0])
 
+    async def test_a_write_that_may_have_been_applied_does_not_go_to_another_boot_of_its_node(self) -> None:
+        def restart() -> None:
+            self.a.boot += 1
+            self.a.connections[-1].close()
+
+        await self.connected()
+        self.a.work_seconds = 0.2
+        self.later(0.1, restart)
+        await self.assert_fails(self.views.increment("key"), "CONNECTION_LOST", unknown=True)
+        self.assertEqual(self.counts(), [1, 0, 0])
+
+    async def test_a_page_of_a_watch_outlasts_more_refusals_than_a_get(self) -> None:
+        await self.connected()
+        for node in self.nodes:
+            node.page_refusals = ["QUORUM_NOT_MET"] * 2
+        self.assertEqual((await anext(aiter(self.default.watch()))).entries, [])
+        self.assertEqual(self.client.counters["retries"], 6)
+
 
 class LoadBalancerTest(VirtualTestCase):
     def setUp(self) -> None:

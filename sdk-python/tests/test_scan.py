@@ -24,6 +24,18 @@ class ScanTest(unittest.TestCase):
             entries += self.bucket.scan(page_size=2, resume_after=scan.position + "\r\n")
             self.assertEqual(sorted(entry.key_bytes for entry in entries), KEYS)
 
+    def test_a_scan_resumes_within_a_page_of_a_bucket_with_a_separator(self) -> None:
+        self.node.separator = b"/"
+        keys = [b"%d/%d" % pair for pair in itertools.product(range(3), repeat=2)]
+        self.node.siblings.clear()
+        for key in keys:
+            self.node.hold(key, b"value")
+        for count in range(len(keys)):
+            scan = self.bucket.scan()
+            entries = list(itertools.islice(scan, count))
+            entries += self.bucket.scan(resume_after=scan.position)
+            self.assertEqual(sorted(entry.key_bytes for entry in entries), keys)
+
     def test_a_scan_resumes_after_a_key_that_was_deleted(self) -> None:
         scan = self.bucket.scan()
         self.bucket.delete(next(scan).key)

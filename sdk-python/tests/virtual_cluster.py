@@ -44,6 +44,7 @@ class VirtualNode:
 
     def __init__(self, name: str) -> None:
         self.name = name
+        self.boot = 1
         self.offers_pings = True
         self.reachable = True
         self.share: int | None = None
@@ -51,6 +52,9 @@ class VirtualNode:
         self.work_seconds = 0.0  # Operations take this long, and pings do not.
         self.refuse: Callable[[Any], str | None] = lambda request: None
         self.values: list[bytes] = []  # Every get finds these.
+        self.expiries: list[int] = []  # The values expire at these seconds. If this is empty, they never do.
+        self.reports: list[dict[str, object]] = []  # The next puts get these reports, and later ones are alone.
+        self.page_refusals: list[str] = []  # The next pages fail for these reasons.
         self.requests: list[Any] = []  # These have arrived, even if the node is frozen.
         self.pings: list[float] = []
         self.connections: list[VirtualConnection] = []
@@ -82,14 +86,13 @@ class VirtualNode:
             status.details.add(type_url="type.googleapis.com/google.rpc.RetryInfo", value=delay.SerializeToString())
             return {"error": status}
         if kind == "get":
-            return {
-                "get": {
-                    "context": b"read",
-                    "siblings": [{"value": value, "version": int(request.bucket == "names")} for value in self.values],
-                }
-            }
+            siblings = [pb.Sibling(value=value, version=int(request.bucket == "names")) for value in self.values]
+            for sibling, seconds in zip(siblings, self.expiries, strict=False):
+                sibling.expire_time.seconds = seconds
+            return {"get": {"context": b"read", "siblings": siblings, "report": {"required": 2}}}
         if kind == "put":
-            return {"put": {"context": b"after " + request.value, "version": int(request.bucket == "names"), "report": {"alone": True}}}
+            report = self.reports.pop(0) if self.reports else {"alone": True}
+            return {"put": {"context": b"after " + request.value, "version": int(request.bucket == "names"), "report": report}}
         if kind == "delete":
             return {"delete": {"context": b"deleted"}}
         return {kind: {"report": {"required": 2}}}
@@ -105,7 +108,8 @@ class VirtualConnection:
 
     def open(self, _: str, __: Metadata, on_message: Callable[[bytes], None]) -> Stream:
         self._stream = Stream(1, on_message, self._loop.create_future())
-        self._at_node(0, lambda: self.respond(greeting={"boot": 1, "cluster_id": "virtual", "pings": self._node.offers_pings}))
+        node = self._node
+        self._at_node(0, lambda: self.respond(greeting={"boot": node.boot, "cluster_id": "virtual", "pings": node.offers_pings}))
         return self._stream
 
     def send(self, _: Stream, message: bytes) -> None:
@@ -121,7 +125,11 @@ class VirtualConnection:
         answered = asyncio.Event()
         self._at_node(self._node.hop_seconds, answered.set)
         await asyncio.wait_for(answered.wait(), timeout_seconds)
-        return pb.GetTopologyResponse(topology=self._topology).SerializeToString() if "Topology" in method else b""
+        if "Topology" in method:
+            return pb.GetTopologyResponse(topology=self._topology).SerializeToString()
+        if self._node.page_refusals:
+            raise RpcError("refused by the test", refusal(self._node.page_refusals.pop(0)).SerializeToString())
+        return b""
 
     def close(self, reason: str = "closed") -> None:
         self.accepts_calls = False

@@ -37,8 +37,16 @@ async function balanced(context: TestContext) {
   await until(() => isSettled(seed, owners[0]));
   const ticks = (count: number) => Array.from({ length: count }, tick);
   ticks(30);
-  return { owners, connections, seed, bucket, ticks, passSecond: () => (now += 1000) };
+  return { owners, connections, ring: session.ring, seed, bucket, ticks, passSecond: () => (now += 1000) };
 }
+
+void test('a client may connect again only at an address that the ring does not list', async (context) => {
+  const { ring } = await balanced(context);
+  assert.deepEqual(
+    ring.nodes.map((node) => ring.isOnlySeed(node)),
+    [false, true],
+  );
+});
 
 void test('a client leaves a node with the share 0, at most once a second, and its calls finish', async (context) => {
   const { owners, connections, seed, bucket, passSecond } = await balanced(context);

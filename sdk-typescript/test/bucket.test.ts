@@ -85,3 +85,13 @@ void test('a scan refuses a damaged position, and that of another bucket', async
   await cursor[Symbol.asyncIterator]().next();
   await assert.rejects(bucket.scan('', { resumeAfter: cursor.position }).next(), INVALID);
 });
+
+void test('a scan resumes after its last key within a page', async (context) => {
+  const { node, bucket } = await connected(context);
+  node.keys = [Buffer.from('a'), Buffer.from('b')];
+  const cursor = bucket.cursor('', { keysOnly: true });
+  await cursor[Symbol.asyncIterator]().next();
+
+  node.keys = [Buffer.from('a')];
+  assert.equal((await bucket.scan('', { keysOnly: true, resumeAfter: cursor.position }).next()).done, true);
+});

@@ -29,7 +29,14 @@ interface Write {
   key: Buffer;
   value?: Buffer;
   context?: Buffer;
-  options: { attempt: number; requestId: Buffer; expireAfter?: Time; keptExpiry?: { expireTime?: Time } };
+  options: {
+    attempt: number;
+    requestId: Buffer;
+    w?: number;
+    carried?: boolean;
+    expireAfter?: Time;
+    keptExpiry?: { expireTime?: Time };
+  };
 }
 
 export interface Operation {
@@ -47,6 +54,8 @@ type Stream = grpc.ServerDuplexStream<{ operations?: Operation[] }, object>;
 export class FakeNode extends EventEmitter {
   /** Every read returns these values. */
   siblings: Sibling[] = [];
+  /** The next puts get these reports, and later ones are alone. */
+  reports: object[] = [];
   scans = 0;
   withholdsPages = false;
   /** Every scan returns these keys, on one page. */
@@ -97,6 +106,8 @@ export class FakeNode extends EventEmitter {
         const page = this.pages.shift();
         answer(page ? null : { code: grpc.status.UNIMPLEMENTED }, page);
       },
+      changes: (_: unknown, answer: grpc.sendUnaryData<object>) =>
+        answer(null, { cursor: Buffer.from('feed'), complete: true }),
       scan: (_: unknown, answer: grpc.sendUnaryData<object>) => {
         this.scans++;
         if (!this.withholdsPages) answer(null, { entries: this.keys.map((key) => ({ key })) });
@@ -164,7 +175,8 @@ export class FakeNode extends EventEmitter {
     const write = operation.put ?? operation.delete;
     if (!write) return { id, get: { siblings: this.siblings, context: Buffer.from('read'), report: {} } };
     this.writes.push({ ...write, timeout, authorization });
-    return { id, [operation.put ? 'put' : 'delete']: { context: Buffer.from('written'), report: { alone: true } } };
+    const report = (operation.put && this.reports.shift()) ?? { alone: true };
+    return { id, [operation.put ? 'put' : 'delete']: { context: Buffer.from('written'), report } };
   }
 }
 

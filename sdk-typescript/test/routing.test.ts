@@ -10,7 +10,9 @@ void test('a node gets the reads and writes of the keys whose draw is below its 
   const { a, bucket, first } = await cluster(context);
   for (const share of [0, 25, undefined]) {
     a.announce(share);
-    await until(() => first.share === (share ?? 100));
+    // The only owner of this key answers after its announcement.
+    await bucket('single').put('key', 'value');
+    assert.equal(first.share, share ?? 100);
     a.operations.length = a.writes.length = 0;
     await bucket('default').getMany(KEYS);
     await bucket('names').putMany(KEYS.map((key) => [key, 'value']));

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client, text, type WatchOptions } from '../src/index.js';
+import { connected } from './fake-node.js';
 
 void test('a watch refuses a wrong cursor, part or option before it sends anything', async (context) => {
   const client = new Client(['127.0.0.1:1']);
@@ -11,4 +12,16 @@ void test('a watch refuses a wrong cursor, part or option before it sends anythi
   }
   for (const index of [4, -1, 0.5]) assert.throws(() => bucket.watch('', { part: [index, 4] }), /part must be/);
   assert.throws(() => bucket.watch('', { resumeAfter: 'Zng' } as WatchOptions), /unknown option/);
+});
+
+void test('a watch of the existing keys scans them before it is complete', async (context) => {
+  const { node, bucket } = await connected(context);
+  node.topology.level = 7;
+  node.keys = [Buffer.from('old')];
+  const keys = [];
+  for await (const { entries, complete } of bucket.watch('', { existing: true })) {
+    keys.push(...entries.map(({ key }) => key));
+    if (complete) break;
+  }
+  assert.deepEqual(keys, ['old']);
 });
