@@ -26,6 +26,7 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.WatchOptions;
 import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,25 +42,49 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The nodes against which the conformance suite runs. All drivers take each step at the same time, so that a node is killed once for all. */
 final class ConformanceCluster implements AutoCloseable {
     private static final String JOIN_TOKEN = "a-token-of-this-test";
-    private static final int TRIES = 3;
-    private static final Duration SHARE_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Cluster cluster;
     private SecureNode secure;
-    private Map<String, String> placeholders = Map.of("%BUCKETS", "carts,default,merged,names,profiles,views");
+    private final Map<String, String> placeholders =
+            new TreeMap<>(Map.of("%BUCKETS", "carts,default,merged,names,profiles,views"));
 
-    /** Also if this fails, {@link #close} ends the nodes that have started. */
-    void start(Path folder) throws IOException {
-        startPlain(folder, Programs.THIS_RELEASE);
+    /** For situations that disturb no node. Also if a start fails, {@link #close} ends the nodes that have started. */
+    void startInThisJvm(Path folder) throws IOException {
+        cluster = Cluster.prepare(folder, plan().inThisJvm());
+        startNodes();
+        startSecure(folder);
+        addGroups();
+    }
+
+    /** For situations that disturb nodes. They get no cluster with TLS. */
+    void startProcesses(Path folder) throws IOException {
+        cluster = Cluster.prepare(folder, plan().withPeersProxied());
+        startNodes();
+        addGroups();
+    }
+
+    /** Starts nodes of that release, without buckets that have a separator, and no cluster with TLS. */
+    void startRelease(Path folder, String classPath) throws IOException {
+        cluster = Cluster.prepare(folder, plan());
+        cluster.nodes().forEach(node -> node.install(classPath));
+        startNodes();
+    }
+
+    /** With labels, the nodes keep to their proxies after the ring has changed. */
+    private static ClusterPlan plan() {
+        return ClusterPlan.plaintextAtLevelOne(4, 73)
+                .inDatacenters(4, "dc1")
+                .withSettings("joinToken: " + JOIN_TOKEN + "\n");
+    }
+
+    private void addGroups() {
         for (String bucket : List.of(
                 "messages --write-mode strict --changes 1h",
                 "drafts --write-mode strict --blind-writes sibling",
@@ -67,24 +92,16 @@ final class ConformanceCluster implements AutoCloseable {
                 "ledger --type linearizable",
                 "scores --type counter --write-mode strict",
                 "tags --type set --write-mode strict")) {
-            administer(folder, "bucket create " + bucket + " --separator /");
+            administer(cluster, "bucket create " + bucket + " --separator /");
         }
-        startSecure(folder);
         placeholders.put(
                 "%BUCKETS", "carts,default,drafts,events,ledger,merged,messages,names,profiles,scores,tags,views");
     }
 
-    /** Starts nodes of that release, without buckets that have a separator, and no cluster with TLS. */
-    void startPlain(Path folder, String release) throws IOException {
-        // With labels, the nodes keep to their proxies after the ring has changed.
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(4, 73)
-                .inDatacenters(4, "dc1")
-                .withPeersProxied()
-                .withSettings("joinToken: " + JOIN_TOKEN + "\n");
-        cluster = Cluster.prepare(folder, plan);
-        cluster.nodes().forEach(node -> node.install(release));
+    private void startNodes() throws IOException {
         cluster.start();
         cluster.upgrade();
+        placeholders.put("%NODE", cluster.node(1).clientAddress());
         // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
         // the default.
         for (String command : List.of(
@@ -94,7 +111,7 @@ final class ConformanceCluster implements AutoCloseable {
                 "bucket create views --type counter --changes 1h",
                 "bucket create names --type linearizable --changes 1h",
                 "bucket create profiles --type latest --changes 1h")) {
-            administer(folder, command);
+            administer(cluster, command);
         }
         warmUp();
     }
@@ -105,9 +122,7 @@ final class ConformanceCluster implements AutoCloseable {
                 folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
         Path certificate = folder.resolve("shop.pem");
         SecretFile.write(certificate, secure.administer("cert client shop") + "\n");
-        placeholders = new TreeMap<>(Map.of(
-                "%NODE",
-                cluster.node(1).clientAddress(),
+        placeholders.putAll(Map.of(
                 "%NOBODY",
                 "127.0.0.1:" + FreePorts.next(),
                 "%SECURE",
@@ -126,24 +141,25 @@ final class ConformanceCluster implements AutoCloseable {
                 secure.administer("user add reader --read default"),
                 "%CERTIFICATE",
                 certificate.toString()));
-        placeholders.put("%EXPIRED", expiredCursor(folder));
+        placeholders.put("%EXPIRED", expiredCursor());
     }
 
-    private void administer(Path folder, String command) {
+    /** Runs kvctl at a cluster without TLS. */
+    static void administer(Cluster cluster, String command) {
         String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
-        Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
+        Programs.Ended ended = InProcessKvctl.run(cluster.node(1).folder(), Map.of(), words);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
     }
 
     /** Of the bucket {@code profiles}, whose feed is then turned off and on. */
-    private String expiredCursor(Path folder) {
+    private String expiredCursor() {
         try (QuorateClient client = cluster.client()) {
             String cursor = client.bucket("profiles")
                     .watch(WatchOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)))
                     .next()
                     .cursor();
-            administer(folder, "bucket set profiles --changes 0");
-            administer(folder, "bucket set profiles --changes 1h");
+            administer(cluster, "bucket set profiles --changes 0");
+            administer(cluster, "bucket set profiles --changes 1h");
             return cursor;
         }
     }
@@ -151,11 +167,11 @@ final class ConformanceCluster implements AutoCloseable {
     /** On a busy machine, a node's first burst of writes can take so long that its peers avoid it, and refuse strict writes. */
     private void warmUp() {
         Map<String, String> values =
-                IntStream.range(0, 500).boxed().collect(Collectors.toMap(key -> "warm-up/" + key, key -> "v"));
+                IntStream.range(0, 100).boxed().collect(Collectors.toMap(key -> "warm-up/" + key, key -> "v"));
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (int round = 0; round < 4; round++) {
-                await().atMost(PATIENCE).ignoreException(QuorateException.class).untilAsserted(() -> {
+                await().ignoreException(QuorateException.class).untilAsserted(() -> {
                     bucket.multiPut(values).values().forEach(Outcome::orElseThrow);
                     bucket.multiGet(values.keySet()).values().forEach(Outcome::orElseThrow);
                 });
@@ -168,36 +184,7 @@ final class ConformanceCluster implements AutoCloseable {
     }
 
     /** The first wrong step of each driver that has one, by the driver's name. */
-    Map<String, String> run(Situation situation, Map<String, SdkDriver> drivers) throws Exception {
-        return lastingFailures(situation, drivers, TRIES);
-    }
-
-    /** For drivers that are expected to fail, whose further tries would take as long as the first. */
-    Map<String, String> runOnce(Situation situation, Map<String, SdkDriver> drivers) throws Exception {
-        return lastingFailures(situation, drivers, 1);
-    }
-
-    /**
-     * Counts at the relay also change if the machine stalls, since clients then leave nodes, and a short lease can expire then. Any other wrong value or
-     * error is never tried again.
-     */
-    private Map<String, String> lastingFailures(Situation situation, Map<String, SdkDriver> of, int tries)
-            throws Exception {
-        Map<String, SituationRun> failed = failedRuns(situation, of);
-        Map<String, String> failures = new TreeMap<>();
-        failed.forEach((name, run) -> failures.put(name, run.failure()));
-        boolean mayBeAStall = failed.values().stream()
-                .allMatch(run -> run.failedByTime() || run.failedByCount() && !situation.disturbsNodes());
-        if (failures.isEmpty() || !mayBeAStall || tries == 1) {
-            return failures;
-        }
-        System.out.println("SdkIT: once more, " + situation.name() + ": " + failures);
-        Map<String, SdkDriver> again = new TreeMap<>(of);
-        again.keySet().retainAll(failures.keySet());
-        return lastingFailures(situation, again, tries - 1);
-    }
-
-    private Map<String, SituationRun> failedRuns(Situation situation, Map<String, SdkDriver> of) throws Exception {
+    Map<String, String> run(Situation situation, Map<String, SdkDriver> of) throws Exception {
         assertThat(situation.lines()).isNotEmpty();
         Map<String, SituationRun> runs = new TreeMap<>();
         of.forEach((name, driver) -> runs.put(name, new SituationRun(driver, cluster, placeholders)));
@@ -212,8 +199,9 @@ final class ConformanceCluster implements AutoCloseable {
         } finally {
             runs.values().forEach(SituationRun::close);
         }
-        runs.values().removeIf(run -> run.failure() == null);
-        return runs;
+        Map<String, String> failures = new TreeMap<>();
+        runs.forEach((name, run) -> run.failure().ifPresent(failure -> failures.put(name, failure)));
+        return failures;
     }
 
     private void disturb(String fault, JsonObject fields) throws Exception {
@@ -268,9 +256,8 @@ final class ConformanceCluster implements AutoCloseable {
                 @Override
                 public void onCompleted() {}
             });
-            // On a busy machine a node may limp for long. The situation must hold then too.
-            return hasShare.completeOnTimeout(false, SHARE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                    .join();
+            await(node.id() + " has a share").until(hasShare::isDone);
+            return hasShare.join();
         });
     }
 
@@ -282,10 +269,10 @@ final class ConformanceCluster implements AutoCloseable {
             case "start" -> node.start();
             default -> {
                 ClusterNode fresh = cluster.join(1, JOIN_TOKEN);
-                await().atMost(PATIENCE)
-                        .until(() ->
-                                cluster.node(1).unreachableBecause(node.id()).isPresent());
-                new Changes("SdkIT", cluster).make("replaced", PATIENCE, List.of(Changes.replace(node, fresh)));
+                await().until(() ->
+                        cluster.node(1).unreachableBecause(node.id()).isPresent());
+                new Changes("SdkFaultsIT", cluster)
+                        .make("replaced", Patience.LIMIT, List.of(Changes.replace(node, fresh)));
                 cluster.forget(node);
             }
         }
@@ -294,11 +281,11 @@ final class ConformanceCluster implements AutoCloseable {
         }
     }
 
-    interface Work<T> {
+    private interface Work<T> {
         void on(T each) throws Exception;
     }
 
-    <T> void atOnce(Collection<T> all, Work<T> work) throws Exception {
+    private <T> void atOnce(Collection<T> all, Work<T> work) throws Exception {
         List<Callable<Boolean>> tasks = all.stream()
                 .<Callable<Boolean>>map(each -> () -> {
                     work.on(each);

@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import dev.quorate.integration.process.Orphans;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,8 @@ public final class DriverProcess implements SdkDriver {
     private final Path complaints;
 
     public DriverProcess(String command, Path folder) throws IOException {
-        this.complaints = Files.createTempFile(folder, "driver", ".err");
+        this.complaints = Files.createTempFile("quorate-driver", ".err");
+        complaints.toFile().deleteOnExit();
         this.process = new ProcessBuilder("sh", "-c", "exec " + command)
                 .directory(folder.toFile())
                 .redirectError(complaints.toFile())
@@ -39,9 +41,13 @@ public final class DriverProcess implements SdkDriver {
         return JsonParser.parseString(result).getAsJsonObject();
     }
 
-    /** Its standard error. */
-    String complaints() throws IOException {
-        return Files.readString(complaints);
+    @Override
+    public String complaints() {
+        try {
+            return Files.readString(complaints);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     @Override

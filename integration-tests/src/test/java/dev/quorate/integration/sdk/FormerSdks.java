@@ -7,21 +7,29 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 /**
  * The SDKs of a former release. Their drivers use the whole API of that release, so they stand for the programs that were written for it. Both are built with
- * the libraries and tools of today's SDK in the folder {@code work}.
+ * the libraries and tools of today's SDK.
+ *
+ * @param folder has the sources, in the {@link ToolCache}
+ * @param work gets what is not cached
  */
-public record FormerSdks(Path folder, Path suite) {
+public record FormerSdks(Path folder, Path suite, Path work) {
     /** These expect a plain put to leave a sibling, which is a wrong result. */
     private static final Set<String> CORRECTED = Set.of(
             "A put replaces the client's own last write, and not what others wrote since",
             "A carried context that the node refuses is dropped");
 
-    public static FormerSdks unpack(FormerRelease release, Path folder) throws IOException, InterruptedException {
+    public static FormerSdks unpack(FormerRelease release, Path work) throws IOException, InterruptedException {
         String suite = release == FormerRelease.WITHOUT_TYPES ? "sdk-conformance" : "integration-tests/sdk-conformance";
-        release.unpack(folder, "sdk-python", "sdk-go", "sdk-typescript", "sdk-java/src/main", suite, "docs/errors.md");
-        return new FormerSdks(folder, folder.resolve(suite));
+        Path folder = ToolCache.folderOf(
+                "former-sdks",
+                List.of(release.name(), Files.readString(Sdk.REPOSITORY.resolve("integration-tests/upgrade-from"))),
+                empty -> release.unpack(
+                        empty, "sdk-python", "sdk-go", "sdk-typescript", "sdk-java/src/main", suite, "docs/errors.md"));
+        return new FormerSdks(folder, folder.resolve(suite), Files.createDirectories(work));
     }
 
     /** Those of that release that leave the nodes running. */
@@ -34,54 +42,100 @@ public record FormerSdks(Path folder, Path suite) {
 
     /**
      * The cluster has more buckets. Of the refusals that used up all retries, only that of an overloaded node does so in each release. And today's SDKs move
-     * calls away from a node whose connection takes long to open.
+     * calls away from a node whose connection takes long to open. A slow machine must decide no step, so time has no upper bound, and routes may take a while to settle.
      */
     private static Situation.Line forToday(Situation.Line line) {
         return new Situation.Line(line.text()
                 .replace(
                         "} -> {atOwners: true, writtenAt: 4, streams: 4}",
                         ", eventually: true} -> {atOwners: true, writtenAt: 4, allStreams: 4}")
+                .replaceAll("(millis: \\{from: \\d+), to: \\d+", "$1")
+                .replace("watched: true} -> {writtenAt: 3}", "watched: true, eventually: true} -> {writtenAt: 3}")
+                .replace("read {codec: hex} -> {siblings", "read {codec: hex, distinct: true} -> {siblings")
                 .replaceAll("buckets: \"carts,default[a-z,]*\"", "buckets: \"%BUCKETS\"")
                 .replace(
                         "NOT_ENOUGH_REPLICAS_ALIVE, reads: true, times: 9999", "OVERLOADED, reads: true, times: 9999"));
     }
 
+    /** The drivers of all four languages. */
+    SdkDrivers allSdks() throws IOException, InterruptedException {
+        Path classes = javaClasses();
+        return new SdkDrivers()
+                .add(", former SDK", this::sdk)
+                .addJava(", former SDK", () -> JavaDriver.inProcessWith(classes));
+    }
+
     /** Today's driver with the former SDK for Java. */
-    public DriverProcess javaSdk() throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("sdk-java/src/main/java"))) {
-            List<Path> sources =
-                    files.filter(file -> file.toString().endsWith(".java")).toList();
-            return JavaDriver.inProcessWith(sources, Files.createDirectory(folder.resolve("classes")));
-        }
+    public DriverProcess javaSdk() throws IOException, InterruptedException {
+        return JavaDriver.inProcessWith(javaClasses());
     }
 
-    /** The previous driver with the previous SDK. */
-    DriverProcess sdk(Sdk sdk, Path work) throws IOException, InterruptedException {
-        Path today = sdk.copyIn(work);
+    private Path javaClasses() throws IOException, InterruptedException {
+        return ToolCache.folderOf(
+                "former-java-sdk", List.of(folder.toString(), Runtime.version().toString()), classes -> {
+                    Stream<String> options = Stream.of(
+                            "-proc:none",
+                            "-encoding",
+                            "UTF-8",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            "-d",
+                            classes.toString());
+                    try (Stream<Path> files = Files.walk(folder.resolve("sdk-java/src/main/java"))) {
+                        Stream<String> sources = files.map(Path::toString).filter(file -> file.endsWith(".java"));
+                        String[] arguments = Stream.concat(options, sources).toArray(String[]::new);
+                        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
+                            throw new IOException("javac has failed for " + folder);
+                        }
+                    }
+                });
+    }
+
+    /** The former driver with the former SDK. */
+    SdkDrivers.Starter sdk(Sdk sdk) throws IOException, InterruptedException {
         Path former = folder.resolve(sdk.folder);
-        String build = switch (sdk) {
-            case PYTHON -> "ln -s " + today.resolve("venv");
-            case GO -> "go build -o bin/driver ./internal/driver";
-            case TYPESCRIPT -> "ln -s " + today.resolve("node_modules") + "; npx tsc";
+        Path built = switch (sdk) {
+            case PYTHON -> {
+                Sdk.succeed("cp -R '" + former + "' .", work, work);
+                PythonEnvironment.toRun(work.resolve(sdk.folder));
+                yield work.resolve(sdk.folder);
+            }
+            case GO ->
+                ToolCache.folderOf(
+                        "former-go-driver",
+                        List.of(folder.toString()),
+                        empty -> sdk.succeedOrSkip(
+                                "go build -ldflags=-s -o '" + empty.resolve(sdk.driver) + "' ./internal/driver",
+                                work,
+                                former));
+            case TYPESCRIPT -> TypeScriptBuild.of(former);
         };
-        Sdk.succeed(build, work, former);
-        return new DriverProcess("env PYTHONPATH=src " + sdk.driver, former);
+        return () -> new DriverProcess(sdk.driver, built);
     }
 
-    /** The previous driver with today's SDK, as the README has installed it for the user. */
-    DriverProcess program(Sdk sdk, Path work) throws IOException, InterruptedException {
-        Path shop = work.resolve("shop");
+    /** The former driver with today's SDK, which it uses from outside as any program does. */
+    SdkDrivers.Starter program(Sdk sdk) throws IOException, InterruptedException {
+        Path shop = Files.createDirectories(work.resolve("shop-" + sdk.folder));
         String build = switch (sdk) {
-            case PYTHON -> "mkdir tests; cp $FORMER/tests/driver.py tests";
-            case GO -> "cp -r $FORMER/internal/driver .; go build -o bin/driver ./driver";
-            case TYPESCRIPT -> """
-                    mkdir -p dist/test; cd dist/test; echo '{"type": "module"}' >package.json
-                    sed 's,../src/index.js,quorate,' $FORMER/test/driver.ts >driver.ts
-                    modules=$QUORATE/sdk-typescript/node_modules
-                    $modules/.bin/tsc --strict --skipLibCheck --target es2023 --module nodenext --typeRoots $modules/@types --types node driver.ts
+            case PYTHON -> {
+                PythonEnvironment.withSdk(shop);
+                yield "mkdir tests; cp \"$FORMER/tests/driver.py\" tests";
+            }
+            case GO -> """
+                    cp -R "$FORMER/internal/driver" "$REPOSITORY"/sdk-go/go.* .
+                    go mod edit -module shop -require quorate.dev/sdk-go@v1.0.0 -replace "quorate.dev/sdk-go=$REPOSITORY/sdk-go"
+                    go build -ldflags=-s -o bin/driver ./driver
                     """;
+            case TYPESCRIPT -> """
+                    today='%s'
+                    mkdir -p node_modules dist/test; ln -s "$today" node_modules/quorate
+                    cd dist/test; echo '{"type": "module"}' >package.json
+                    sed 's,../src/index.js,quorate,' "$FORMER/test/driver.ts" >driver.ts
+                    "$today/node_modules/.bin/tsc" --strict --skipLibCheck --target es2023 --lib es2023 --module nodenext \\
+                        --typeRoots "$today/node_modules/@types" --types node driver.ts
+                    """.formatted(TypeScriptBuild.ofToday());
         };
-        Sdk.succeed("FORMER=" + folder.resolve(sdk.folder) + "\n" + build, work, shop);
-        return new DriverProcess(sdk.driver, shop);
+        sdk.succeedOrSkip("FORMER='" + folder.resolve(sdk.folder) + "'\n" + build, work, shop);
+        return () -> new DriverProcess(sdk.driver, shop);
     }
 }

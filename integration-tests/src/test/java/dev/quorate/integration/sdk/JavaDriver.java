@@ -67,7 +67,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /** The driver of the Java SDK, in the test's process. */
@@ -213,16 +212,9 @@ final class JavaDriver implements SdkDriver {
         }
     }
 
-    /** Compiles these sources into the folder, and starts a driver in which they replace the classes of the SDK. */
-    static DriverProcess inProcessWith(List<Path> sources, Path classes) throws IOException {
+    /** Starts a driver in a process of its own, where these classes take the place of the SDK's. */
+    static DriverProcess inProcessWith(Path classes) throws IOException {
         String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
-        String[] arguments = Stream.concat(
-                        Stream.of("-proc:none", "-encoding", "UTF-8", "-cp", classPath, "-d", classes.toString()),
-                        sources.stream().map(Path::toString))
-                .toArray(String[]::new);
-        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
-            throw new IOException("javac has failed for " + sources);
-        }
         List<String> command = Programs.server(classPath, JavaDriver.class.getName(), List.of());
         return new DriverProcess(command.stream().map(ShellWord::of).collect(Collectors.joining(" ")), classes);
     }
@@ -369,6 +361,7 @@ final class JavaDriver implements SdkDriver {
 
     private Map<String, ?> connect(Step step) {
         QuorateClient.Builder builder = QuorateClient.builder().seeds(step.texts("seeds"));
+        step.optional("timeout").ifPresent(millis -> builder.requestTimeout(Duration.ofMillis(millis.getAsLong())));
         step.optional("ca").ifPresent(file -> builder.ca(Path.of(file.getAsString())));
         step.optional("token").ifPresent(token -> builder.token(token.getAsString()));
         step.optional("writer").ifPresent(writer -> builder.writer(writer.getAsString()));

@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.testing.Patience;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 record Owners(Topology topology) {
     static Owners askedOf(ClusterNode node) {
         return new Owners(node.askClientPort(channel -> TopologyServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .withDeadlineAfter(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .getTopology(GetTopologyRequest.getDefaultInstance())
                 .getTopology()));
     }

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * this reason for the next write, or a connection that breaks just before its answer. Thread-safe.
  *
  * <p>Real shares rise for 30 s after a start, and on a busy machine any node is late at times. So that counts are exact, the relay announces shares of its
- * own and offers no pings, until a situation lets those of the nodes {@link #pass}.
+ * own and offers no pings, until a situation lets those of the nodes {@link #pass}. Each {@link RelayStream} also hides the silences and refusals of a
+ * starved node, and {@link SlowAttempts} are not counted.
  */
 final class Relay implements AutoCloseable {
     /** What becomes of an operation. */
@@ -90,6 +91,7 @@ final class Relay implements AutoCloseable {
     private final List<Passed> passed = new ArrayList<>();
     private final Set<Report> forwarded = new HashSet<>();
     private final RelayExpiries expiries = new RelayExpiries();
+    private final SlowAttempts slow = new SlowAttempts();
     private JsonObject plan = new JsonObject();
     private int faultsLeft;
     private int spared;
@@ -179,7 +181,25 @@ final class Relay implements AutoCloseable {
         return unlisted.isEmpty() ? epoch : epoch - 1;
     }
 
+    synchronized void stepBegins() {
+        slow.stepBegins();
+    }
+
+    /** For an operation of a stream. */
     synchronized Fault faultOf(RelayPort port, Operation operation) {
+        Target key = targetOf(operation);
+        Object request =
+                operation.hasGet() ? operation.getGet() : optionsOf(operation).getRequestId();
+        if (slow.isRepetition(key, request)) {
+            return Fault.NONE;
+        }
+        Fault fault = plannedFor(port, operation);
+        slow.passed(key, request, fault != Fault.NONE || port.lasting() != Fault.NONE);
+        return fault;
+    }
+
+    /** Counts the operation, and takes its fault from the plan. */
+    synchronized Fault plannedFor(RelayPort port, Operation operation) {
         passed.add(new Passed(port, operation));
         if (spared > 0) {
             spared--;

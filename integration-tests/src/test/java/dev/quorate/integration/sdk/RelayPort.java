@@ -36,6 +36,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 /** The port of a {@link Relay} for one node. */
 final class RelayPort implements AutoCloseable {
@@ -68,6 +69,8 @@ final class RelayPort implements AutoCloseable {
                 .build();
         try {
             this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .permitKeepAliveTime(1, TimeUnit.SECONDS)
+                    .permitKeepAliveWithoutCalls(true)
                     .addService(new Topologies())
                     .addService(new Pipelines())
                     .intercept(new Routing())
@@ -177,7 +180,7 @@ final class RelayPort implements AutoCloseable {
 
         /** A page counts as this read. */
         private Fault faultOfPage(GetRequest read) {
-            return relay.faultOf(
+            return relay.plannedFor(
                     RelayPort.this,
                     PipelineRequest.Operation.newBuilder().setGet(read).build());
         }
@@ -216,22 +219,7 @@ final class RelayPort implements AutoCloseable {
             StreamObserver<PipelineRequest> onward = KvServiceGrpc.newStub(node)
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                     .pipeline(stream);
-            return new StreamObserver<>() {
-                @Override
-                public void onNext(PipelineRequest request) {
-                    stream.passed(request).ifPresent(onward::onNext);
-                }
-
-                @Override
-                public void onError(Throwable thrown) {
-                    onward.onError(thrown);
-                }
-
-                @Override
-                public void onCompleted() {
-                    onward.onCompleted();
-                }
-            };
+            return stream.leadingTo(onward);
         }
     }
 

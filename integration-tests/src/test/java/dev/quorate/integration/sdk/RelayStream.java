@@ -1,29 +1,44 @@
 package dev.quorate.integration.sdk;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
 import dev.quorate.integration.sdk.Relay.Fault;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One stream through a {@link RelayPort}. It observes the node's side, and applies the faults in both directions. */
+/**
+ * One stream through a {@link RelayPort}. It observes the node's side, and applies the faults in both directions.
+ *
+ * <p>Unless the node's own shares pass, the client meets no faults but the planned ones. While the node owes an answer, the stream gives signs of life, and
+ * it answers pings itself, so that the node looks neither silent nor late. And it asks the node again for what a starved node refuses.
+ */
 final class RelayStream implements StreamObserver<PipelineResponse> {
     private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    /** Nothing was written after these. */
+    private static final Set<String> OF_A_STARVED_NODE = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
 
     private final Relay relay;
     private final RelayPort port;
     private final boolean passesPings;
     private final boolean passesShares;
-    private final Map<Long, Fault> faults = new HashMap<>();
+    private final Map<Long, Open> open = new HashMap<>();
+    private @Nullable StreamObserver<PipelineRequest> node;
+    private boolean signIsDue;
     private @Nullable StreamObserver<PipelineResponse> client;
 
     /** The fields that each message repeats, as the node has sent them last. Null until its greeting. */
@@ -31,6 +46,9 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
 
     /** Completed when the last message has gone, so that none overtakes a delayed one. */
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
+
+    /** An operation as it has gone to the node, and what becomes of its answer. */
+    private record Open(PipelineRequest.Operation operation, Fault fault) {}
 
     RelayStream(Relay relay, RelayPort port, StreamObserver<PipelineResponse> client) {
         this.relay = relay;
@@ -40,11 +58,48 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         this.passesShares = relay.passesShares();
     }
 
+    /** Returns the observer of the client's side. */
+    synchronized StreamObserver<PipelineRequest> leadingTo(StreamObserver<PipelineRequest> onward) {
+        node = onward;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(PipelineRequest request) {
+                passed(request).ifPresent(RelayStream.this::toNode);
+            }
+
+            @Override
+            public void onError(Throwable thrown) {
+                forgetNode();
+                onward.onError(thrown);
+            }
+
+            @Override
+            public void onCompleted() {
+                forgetNode();
+                onward.onCompleted();
+            }
+        };
+    }
+
+    private synchronized void toNode(PipelineRequest request) {
+        if (node != null) {
+            node.onNext(request);
+        }
+    }
+
+    private synchronized void forgetNode() {
+        node = null;
+    }
+
     /** Returns what reaches the node. If no operation is left, that is nothing: the node would take an empty message for a ping. */
-    Optional<PipelineRequest> passed(PipelineRequest request) {
+    private Optional<PipelineRequest> passed(PipelineRequest request) {
         if (request.getOperationsCount() == 0) {
             relay.pinged();
-            return Optional.of(request);
+            if (passesShares) {
+                return Optional.of(request);
+            }
+            pong();
+            return Optional.empty();
         }
         PipelineRequest.Builder onward = PipelineRequest.newBuilder();
         for (PipelineRequest.Operation operation : request.getOperationsList()) {
@@ -62,8 +117,9 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
                 case HANG -> port.suffer(Fault.FREEZE);
                 case LIMP -> port.announce(0);
                 default -> {
-                    expect(operation, fault);
-                    onward.addOperations(fault.isRace() ? asSibling(operation) : operation);
+                    PipelineRequest.Operation changed = fault.isRace() ? asSibling(operation) : operation;
+                    expect(changed, fault);
+                    onward.addOperations(changed);
                 }
             }
         }
@@ -82,7 +138,44 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         if (delays) {
             port.suffer(fault);
         }
-        faults.put(operation.getId(), delays ? Fault.NONE : fault);
+        open.put(operation.getId(), new Open(operation, delays ? Fault.NONE : fault));
+        if (!signIsDue && !passesShares) {
+            signIsDue = true;
+            SOON.execute(this::giveSignOfLife);
+        }
+    }
+
+    private synchronized void giveSignOfLife() {
+        signIsDue = !open.isEmpty() && client != null && node != null && port.lasting() == Fault.NONE;
+        if (signIsDue) {
+            pushShare();
+            SOON.execute(this::giveSignOfLife);
+        }
+    }
+
+    /** Returns whether the operation goes to the node again, in place of this answer. */
+    private boolean asksAgain(PipelineResponse.Outcome outcome) {
+        if (passesShares || !outcome.hasError() || !OF_A_STARVED_NODE.contains(reasonOf(outcome))) {
+            return false;
+        }
+        PipelineRequest again = PipelineRequest.newBuilder()
+                .addOperations(open.get(outcome.getId()).operation())
+                .build();
+        SOON.execute(() -> toNode(again));
+        return true;
+    }
+
+    private static String reasonOf(PipelineResponse.Outcome refused) {
+        try {
+            for (Any detail : refused.getError().getDetailsList()) {
+                if (detail.is(ErrorInfo.class)) {
+                    return detail.unpack(ErrorInfo.class).getReason();
+                }
+            }
+            return "";
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new UncheckedIOException(damaged);
+        }
     }
 
     /** A later attempt whose first one the node does not know replaces nothing. */
@@ -103,6 +196,12 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         }
     }
 
+    private synchronized void pong() {
+        if (standing != null) {
+            send(standing.toBuilder().setPong(true));
+        }
+    }
+
     synchronized void pushShare() {
         if (standing != null) {
             send(standing.toBuilder());
@@ -113,7 +212,11 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     public synchronized void onNext(PipelineResponse response) {
         standing =
                 response.toBuilder().clearGreeting().clearOutcomes().clearPong().build();
-        PipelineResponse.Builder changed = response.toBuilder();
+        PipelineResponse.Builder changed = response.toBuilder()
+                .clearOutcomes()
+                .addAllOutcomes(response.getOutcomesList().stream()
+                        .filter(outcome -> !asksAgain(outcome))
+                        .toList());
         if (response.hasGreeting()) {
             rewrite(changed.getGreetingBuilder());
         } else if (response.getOutcomesCount() == 0 && !response.getPong() && !passesShares) {
@@ -122,7 +225,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         }
         for (PipelineResponse.Outcome.Builder outcome : changed.getOutcomesBuilderList()) {
             relay.answered(port.nodeId(), outcome.build());
-            Fault fault = Objects.requireNonNull(faults.remove(outcome.getId()));
+            Fault fault = open.remove(outcome.getId()).fault();
             if (fault.isRace()) {
                 reportRace(fault, outcome);
             } else if (fault == Fault.MASK) {

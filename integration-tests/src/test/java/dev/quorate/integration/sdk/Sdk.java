@@ -1,6 +1,7 @@
 package dev.quorate.integration.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -25,15 +26,19 @@ public enum Sdk {
     /** The exit code of a script whose package registry cannot be reached. */
     private static final int OUT_OF_REACH = 75;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    /** A script may download and compile all libraries and linters of its language. */
+    private static final Duration PATIENCE = Duration.ofMinutes(30);
 
-    /** Copies Maven's protoc, which is not executable in its repository, and an SDK without what a build has left in it. */
+    /** Copies an SDK without what a build has left in it. */
     private static final String COPY = """
-            cp '%s'/*.exe $PROTOC; chmod +x $PROTOC; mkdir -p $QUORATE
+            mkdir -p "$QUORATE"
             tar -C "$REPOSITORY" --exclude=node_modules --exclude=dist --exclude=venv --exclude=bin --exclude=build \
                 -c %s proto/src/main docs/errors.md docs/hash-vectors.csv .gitignore LICENSE \
-                integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv | tar -C $QUORATE -x
+                integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv | tar -C "$QUORATE" -x
             """;
+
+    /** Maven's protoc is not executable in its repository. */
+    private static final String COPY_PROTOC = "cp '%s'/*.exe \"$PROTOC\"; chmod +x \"$PROTOC\"\n";
 
     final String folder;
     final String driver;
@@ -69,8 +74,23 @@ public enum Sdk {
         return commands.group(1);
     }
 
+    /** Whether {@code -Dsdk.only} leaves this language in. */
+    static boolean isChosen(String language) {
+        return System.getProperty("sdk.only", language).equalsIgnoreCase(language);
+    }
+
+    Path sources() {
+        return REPOSITORY.resolve(folder).toAbsolutePath();
+    }
+
     Path copyIn(Path work) {
         return work.resolve("quorate").resolve(folder);
+    }
+
+    /** Returns the copy. */
+    Path copyTo(Path work) throws IOException, InterruptedException {
+        succeed(COPY.formatted(folder), work, Files.createDirectories(work));
+        return copyIn(work);
     }
 
     /** Runs these commands as a user does. Null if the language or its registry is missing here; else what they have printed. */
@@ -79,13 +99,21 @@ public enum Sdk {
         Files.writeString(
                 shop.resolve(program),
                 recipe().program().replace("127.0.0.1:7400", seed).replace("alice", folder));
-        Ended ended = run(
-                "command -v " + tool + " >/dev/null || exit " + OUT_OF_REACH + "\n"
-                        + COPY.formatted(System.getProperty("protoc"), folder) + commands,
-                work,
-                shop);
+        copyTo(work);
+        return printedBy(COPY_PROTOC.formatted(System.getProperty("protoc")) + commands, work, shop);
+    }
+
+    /** Runs a script that installs packages of this language. Skips the calling test if the language or its registry is missing here. */
+    void succeedOrSkip(String script, Path work, Path directory) throws IOException, InterruptedException {
+        assumeTrue(printedBy(script, work, directory) != null, tool + " or its registry is missing");
+    }
+
+    private @Nullable String printedBy(String script, Path work, Path directory)
+            throws IOException, InterruptedException {
+        Ended ended =
+                run("command -v " + tool + " >/dev/null || exit " + OUT_OF_REACH + "\n" + script, work, directory);
         if (ended.exitCode() == OUT_OF_REACH || ended.exitCode() != 0 && isOffline(ended)) {
-            System.out.println("SdkIT: " + folder + " is skipped: " + tool + " or its registry is missing\n" + ended);
+            System.out.println(folder + " is skipped: " + tool + " or its registry is missing\n" + ended);
             return null;
         }
         assertThat(ended.exitCode()).as("%s", ended).isZero();
@@ -98,18 +126,13 @@ public enum Sdk {
                 .find();
     }
 
-    /** Runs its linters and unit tests, and builds its driver. */
-    void check(Path work, String seed) throws IOException, InterruptedException {
-        succeed("QUORATE_TEST_SEED=" + seed + " scripts/check", work, copyIn(work));
-    }
-
     public static Ended succeed(String script, Path work, Path folder) throws IOException, InterruptedException {
         Ended ended = run(script, work, folder);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended;
     }
 
-    private static Ended run(String script, Path work, Path folder) throws IOException, InterruptedException {
+    static Ended run(String script, Path work, Path folder) throws IOException, InterruptedException {
         Map<String, String> environment = Map.of(
                 "QUORATE", work.resolve("quorate").toString(),
                 "REPOSITORY", REPOSITORY.toString(),

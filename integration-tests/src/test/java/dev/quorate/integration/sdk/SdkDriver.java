@@ -7,6 +7,11 @@ import java.io.IOException;
 interface SdkDriver extends AutoCloseable {
     JsonObject perform(JsonObject step) throws IOException;
 
+    /** Its standard error. */
+    default String complaints() {
+        return "";
+    }
+
     @Override
     void close();
 }

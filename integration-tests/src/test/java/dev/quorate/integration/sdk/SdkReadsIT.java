@@ -3,7 +3,6 @@ package dev.quorate.integration.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.ProductionNodes;
@@ -26,13 +25,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Installs each SDK from a git URL, and compares its reads from one node with single calls of the generated stubs, as many at once. It needs an otherwise
- * idle machine and {@code -Dsdk.full=true}; {@code -DinFlight=64} changes the number.
+ * Installs each SDK from a git URL, and compares its reads from one node with single calls of the generated stubs, as many at once. It only prints the rates,
+ * which need an otherwise idle machine. It runs with {@code -Dsdk.full=true}; {@code -DinFlight=64} changes the number.
  */
 @EnabledIfSystemProperty(named = "sdk.full", matches = "true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Alone
 final class SdkReadsIT {
     private static final int IN_FLIGHT = Integer.getInteger("inFlight", 256);
     private static final int KEYS = 10_000;
@@ -76,7 +74,7 @@ final class SdkReadsIT {
 
     @ParameterizedTest
     @EnumSource
-    void thePipelineReadsFourTimesAsManyKeys(Sdk sdk, @TempDir Path work) throws Exception {
+    void installsFromGitAndReportsItsReadsBesideThoseOfStubs(Sdk sdk, @TempDir Path work) throws Exception {
         String arguments = " " + cluster.seeds() + " " + IN_FLIGHT + " " + (WARM_UP_TURNS + TURNS);
         String printed = sdk.install(
                 work,
@@ -94,7 +92,6 @@ final class SdkReadsIT {
         System.out.printf(
                 "SdkReadsIT: %s, %d in flight: %,.0f reads a second, with stubs %,.0f; %.1f times as many%n",
                 sdk.folder, IN_FLIGHT, median(turns, Turn::sdk), median(turns, Turn::stubs), ratio);
-        assertThat(ratio).isGreaterThanOrEqualTo(4);
     }
 
     /** With a place for the commands that install the SDK; the last command measures. */

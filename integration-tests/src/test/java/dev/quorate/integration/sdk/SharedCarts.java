@@ -96,7 +96,7 @@ final class SharedCarts {
     }
 
     private static JsonObject ask(SdkDriver driver, String op, String fields) {
-        String step = "{op: " + op + ", client: carts, bucket: merged, timeout: 20000, " + fields + "}";
+        String step = "{op: " + op + ", client: carts, bucket: merged, timeout: 30000, " + fields + "}";
         try {
             return driver.perform(JsonParser.parseString(step).getAsJsonObject());
         } catch (IOException ended) {

@@ -12,21 +12,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One entry of the conformance suite. */
 record Situation(String name, List<Line> lines) {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
-    private static final Pattern STEP = Pattern.compile("(\\w+)(?: (\\{.*?}))?(?: -> (\\{.*}))?");
+    private static final String ARROW = " -> ";
+    private static final Pattern THOUSANDS = Pattern.compile("many: \\d{4}");
+    private static final Pattern SLOW_OR_ELSEWHERE = Pattern.compile("wait: |ttl: \\d{4}\\b|%SECURE|%NOBODY");
     private static final Pattern REASON =
             Pattern.compile("(?m)^\\|`([A-Z_]+)`\\|`[A-Z_]+`\\|[^|]*\\|\\**(No|Maybe)\\**\\|(Yes|No)\\|");
 
     /** @param text as in the file, with its placeholders */
     record Line(String text) {
         String op() {
-            return part(1, "");
+            return text.split(" ", 2)[0];
         }
 
         boolean disturbsANode() {
@@ -41,7 +42,7 @@ record Situation(String name, List<Line> lines) {
         }
 
         JsonObject fields() {
-            return JsonParser.parseString(part(2, "{}")).getAsJsonObject();
+            return objectIn(op().length(), arrow());
         }
 
         /** Null fields must be null; missing ones may be anything, except errors. */
@@ -49,7 +50,7 @@ record Situation(String name, List<Line> lines) {
             if (fields().has("orUnknown") && hasUnknownOutcome(result)) {
                 return true;
             }
-            JsonObject expected = JsonParser.parseString(part(3, "{}")).getAsJsonObject();
+            JsonObject expected = objectIn(arrow() + ARROW.length(), text.length());
             return Stream.of("error", "errors").noneMatch(name -> result.has(name) && !expected.has(name))
                     && expected.keySet().stream().allMatch(name -> matches(expected.get(name), result.get(name)));
         }
@@ -61,7 +62,8 @@ record Situation(String name, List<Line> lines) {
                     && expected.getAsJsonObject().has("from")) {
                 JsonObject range = expected.getAsJsonObject();
                 return range.get("from").getAsLong() <= actual.getAsLong()
-                        && actual.getAsLong() <= range.get("to").getAsLong();
+                        && (!range.has("to")
+                                || actual.getAsLong() <= range.get("to").getAsLong());
             }
             if (actual != null
                     && actual.isJsonPrimitive()
@@ -77,12 +79,15 @@ record Situation(String name, List<Line> lines) {
                     || actual != null && expected.toString().equals("\"*\"");
         }
 
-        private String part(int group, String ifAbsent) {
-            Matcher parts = STEP.matcher(text);
-            if (!parts.matches()) {
-                throw new IllegalArgumentException("not a step: " + text);
-            }
-            return parts.group(group) == null ? ifAbsent : parts.group(group);
+        private int arrow() {
+            int index = text.indexOf(ARROW + "{");
+            return index < 0 ? text.length() : index;
+        }
+
+        private JsonObject objectIn(int start, int end) {
+            return start >= end
+                    ? new JsonObject()
+                    : JsonParser.parseString(text.substring(start, end)).getAsJsonObject();
         }
     }
 
@@ -90,11 +95,28 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(Line::disturbsANode);
     }
 
+    boolean writesThousandsOfKeys() {
+        return lines.stream().anyMatch(line -> THOUSANDS.matcher(line.text()).find());
+    }
+
     boolean has(String op) {
         return lines.stream().anyMatch(line -> line.op().equals(op));
     }
 
-    boolean usesTheRelay() {
+    /**
+     * What is worth repeating between releases. The relay would stand where their differences are, and waits, scans of many keys and TLS take time but do not
+     * differ.
+     */
+    boolean isQuickAndDirect() {
+        return !usesTheRelay()
+                && !disturbsNodes()
+                && !writesThousandsOfKeys()
+                && lines.stream()
+                        .noneMatch(
+                                line -> SLOW_OR_ELSEWHERE.matcher(line.text()).find());
+    }
+
+    private boolean usesTheRelay() {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 

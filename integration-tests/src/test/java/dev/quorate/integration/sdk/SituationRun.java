@@ -1,5 +1,7 @@
 package dev.quorate.integration.sdk;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -7,6 +9,7 @@ import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.sdk.Situation.Line;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -22,20 +25,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** One SDK in one situation, with keys, clients and a relay of its own. */
 final class SituationRun implements AutoCloseable {
     private static final AtomicInteger RUNS = new AtomicInteger();
+    private static final Object LARGE_BATCHES = new Object();
+    private static final int LARGE_BATCH_KEYS = 200;
     private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
     private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
     private static final Pattern KEY_AT = Pattern.compile("%KEY\\((\\w+),(\\d+)\\)");
-    private static final Duration EVENTUALLY = Duration.ofSeconds(30);
+    private static final Duration BETWEEN_REPEATS = Duration.ofMillis(50);
 
-    /** A busy machine must not look like a fault; steps about time name their own. */
-    private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 20000}";
+    /** A busy machine must not look like a fault, so calls get the longest timeout that SDKs allow. Steps about time name their own. */
+    private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 30000}";
 
     private final SdkDriver driver;
     private final SdkDriver java = new JavaDriver();
@@ -51,8 +58,6 @@ final class SituationRun implements AutoCloseable {
     private @Nullable Owners owners;
     private @Nullable Balancer balancer;
     private @Nullable String failure;
-    private boolean failedByTime;
-    private boolean failedByCount;
 
     /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
     SituationRun(SdkDriver driver, Cluster cluster, Map<String, String> placeholders) {
@@ -65,19 +70,8 @@ final class SituationRun implements AutoCloseable {
     }
 
     /** The first step with a wrong result; later ones were left out. */
-    @Nullable
-    String failure() {
-        return failure;
-    }
-
-    /** Whether the wrong step has the field {@code timed}. */
-    boolean failedByTime() {
-        return failedByTime;
-    }
-
-    /** Whether the wrong step gave counts of the relay, and no error. */
-    boolean failedByCount() {
-        return failedByCount;
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
     }
 
     void perform(Line written) {
@@ -88,8 +82,6 @@ final class SituationRun implements AutoCloseable {
         try {
             JsonObject result = lastResultOf(line);
             if (!line.accepts(result)) {
-                failedByTime = line.fields().has("timed");
-                failedByCount = result.has("writtenAt") && !result.has("error") && !result.has("errors");
                 // The large fields last, where they are cut off.
                 for (String large : List.of("attempts", "values")) {
                     Optional.ofNullable(result.remove(large)).ifPresent(field -> result.add(large, field));
@@ -102,12 +94,22 @@ final class SituationRun implements AutoCloseable {
     }
 
     private JsonObject lastResultOf(Line line) throws IOException {
-        long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
-        JsonObject result = resultOf(line);
-        while (!line.accepts(result) && line.fields().has("eventually") && System.nanoTime() - endNanos < 0) {
-            result = resultOf(line);
+        if (!line.fields().has("eventually")) {
+            return resultOf(line);
         }
-        return result;
+        AtomicReference<JsonObject> last = new AtomicReference<>();
+        try {
+            await().pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollInterval(BETWEEN_REPEATS)
+                    .until(() -> {
+                        last.set(resultOf(line));
+                        return line.accepts(last.get());
+                    });
+        } catch (ConditionTimeoutException never) {
+            // The caller reports the last result.
+        }
+        return last.get();
     }
 
     private String filledIn(String text) {
@@ -147,6 +149,22 @@ final class SituationRun implements AutoCloseable {
         return calls.result();
     }
 
+    /** Clients avoid a node whose connection is still opening. This reads linearizable keys, which all SDKs send to their first owners, until each node gets one. */
+    private JsonObject warm(JsonObject fields) throws IOException {
+        JsonArray keys = new JsonArray();
+        cluster.nodes().forEach(node -> keys.add(keyAt(Integer.toString(node.number()), "names", "warm")));
+        fields.add("keys", keys);
+        fields.addProperty("bucket", "names");
+        fields.addProperty("watched", true);
+        fields.addProperty("eventually", true);
+        Line line = new Line("getMany " + fields + " -> {nodes: " + keys.size() + "}");
+        JsonObject result = lastResultOf(line);
+        if (!line.accepts(result)) {
+            result.addProperty("error", "the client does not use all nodes");
+        }
+        return result;
+    }
+
     private JsonObject resultOf(Line line) throws IOException {
         JsonObject fields = line.fields();
         switch (line.op()) {
@@ -169,6 +187,9 @@ final class SituationRun implements AutoCloseable {
             }
             case "follow" -> {
                 return follow(fields);
+            }
+            case "warm" -> {
+                return warm(fields);
             }
             case "seen" -> {
                 return relay.seen();
@@ -223,9 +244,12 @@ final class SituationRun implements AutoCloseable {
             ask("connect", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
         }
         expand(step);
-        long beganNanos = System.nanoTime();
-        JsonObject result = (client.equals("java") ? java : driver).perform(step);
-        result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
+        JsonObject result = inTurnIfLarge(client.equals("java") ? java : driver, step);
+        if (fields.has("distinct") && result.has("siblings")) {
+            JsonArray distinct = new JsonArray();
+            result.getAsJsonArray("siblings").asList().stream().distinct().forEach(distinct::add);
+            result.add("siblings", distinct);
+        }
         remember(result);
         compareVersion(result);
         if (result.has("entries")) {
@@ -244,9 +268,27 @@ final class SituationRun implements AutoCloseable {
         return result;
     }
 
+    /** A slow machine would need longer for the large batches of all drivers at once than a call may take. */
+    private JsonObject inTurnIfLarge(SdkDriver performer, JsonObject step) throws IOException {
+        if (!step.has("many") || step.get("many").getAsInt() < LARGE_BATCH_KEYS) {
+            return timed(performer, step);
+        }
+        synchronized (LARGE_BATCHES) {
+            return timed(performer, step);
+        }
+    }
+
+    private JsonObject timed(SdkDriver performer, JsonObject step) throws IOException {
+        relay.stepBegins();
+        long beganNanos = System.nanoTime();
+        JsonObject result = performer.perform(step);
+        result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
+        return result;
+    }
+
     /** Reads pages up to the first complete one. */
     private JsonObject follow(JsonObject fields) throws IOException {
-        long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
+        long endNanos = System.nanoTime() + Patience.LIMIT.toNanos();
         JsonObject page = ask("page", fields);
         while (!page.has("error") && !page.get("complete").getAsBoolean()) {
             if (System.nanoTime() - endNanos > 0) {

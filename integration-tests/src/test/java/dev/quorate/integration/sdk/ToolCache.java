@@ -57,7 +57,8 @@ public final class ToolCache {
         return folder;
     }
 
-    private static Path root() {
+    /** For scripts that keep their own installations there. */
+    public static Path root() {
         String chosen = System.getProperty("tool.cache", "");
         if (!chosen.isEmpty()) {
             return Path.of(chosen);

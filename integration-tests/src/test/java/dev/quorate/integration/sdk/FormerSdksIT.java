@@ -1,0 +1,56 @@
+package dev.quorate.integration.sdk;
+
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.process.FormerRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The SDKs of former releases work with today's nodes, and the programs that were written for them with today's SDKs. */
+@ExtendWith(NodeLogs.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class FormerSdksIT {
+    private final ConformanceCluster nodes = new ConformanceCluster();
+    private Path folder;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        folder = temporary;
+        nodes.startInThisJvm(folder.resolve("nodes"));
+    }
+
+    @AfterAll
+    void stop() {
+        nodes.close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theSdksWithoutTypesAndTheirProgramsStillWork() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_TYPES, folder.resolve("without-types"));
+        SdkDrivers drivers = new SdkDrivers().add(", former SDK", former::sdk).add(", former program", former::program);
+        return SituationTests.of(former.situations().stream(), drivers, nodes);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
+        FormerSdks previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
+        Situation groups = Situation.of(
+                "Groups: an earlier SDK reads and writes keys, and gets no scan that it would resume at the wrong place",
+                "use {bucket: messages}",
+                "put {value: v}",
+                "get -> {value: v}",
+                "scan {prefix: '$'} -> {error: WRONG_BUCKET_TYPE}");
+        Stream<Situation> situations = previous.situations().stream().filter(Situation::isQuickAndDirect);
+        return SituationTests.of(Stream.concat(situations, Stream.of(groups)), previous.allSdks(), nodes);
+    }
+}

@@ -1,0 +1,15 @@
+package dev.quorate.integration.sdk;
+
+import java.nio.file.Path;
+
+final class GoSdkIT extends SdkPackageChecks {
+    GoSdkIT() {
+        super(Sdk.GO);
+    }
+
+    /** The caches of Go and of its linter serve only the same paths again. The script writes nothing but {@code bin}, which git ignores. */
+    @Override
+    Path prepareCheck(Path work) {
+        return Sdk.GO.sources();
+    }
+}

@@ -1,0 +1,108 @@
+package dev.quorate.integration.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.opentest4j.TestAbortedException;
+
+/** Ways to start drivers, by the names under which their failures are reported. A language that is missing here is left out. */
+final class SdkDrivers {
+    private final Map<String, Starter> starters = new TreeMap<>();
+
+    /** Each call gives another driver. */
+    interface Starter {
+        SdkDriver start() throws IOException;
+    }
+
+    /** Prepares the driver of one language. */
+    interface Build {
+        Starter of(Sdk sdk) throws IOException, InterruptedException;
+    }
+
+    /** The SDKs of the working tree, or the commands of {@code -Dsdk.driver}. */
+    static SdkDrivers ofToday(Path work) throws IOException, InterruptedException {
+        SdkDrivers drivers = new SdkDrivers();
+        String given = System.getProperty("sdk.driver");
+        if (given != null) {
+            for (String command : given.split(";", -1)) {
+                drivers.starters.put(
+                        command, command.equals("JAVA") ? JavaDriver::new : () -> new DriverProcess(command, work));
+            }
+            return drivers;
+        }
+        drivers.addJava("", JavaDriver::new);
+        drivers.add("", sdk -> {
+            Path folder = build(sdk, work);
+            if (sdk == Sdk.PYTHON) {
+                drivers.starters.put("PYTHON, blocking", () -> new DriverProcess(sdk.driver + " --blocking", folder));
+            }
+            return () -> new DriverProcess(sdk.driver, folder);
+        });
+        return drivers;
+    }
+
+    /** Returns the folder in which the driver runs. Go builds in the checkout, since its cache serves only the same paths again. */
+    private static Path build(Sdk sdk, Path work) throws IOException, InterruptedException {
+        return switch (sdk) {
+            case PYTHON -> {
+                Path copy = sdk.copyTo(work);
+                PythonEnvironment.toRun(copy);
+                yield copy;
+            }
+            case GO -> {
+                sdk.succeedOrSkip(
+                        "go build -ldflags=-s -o '" + work.resolve(sdk.driver) + "' ./internal/driver",
+                        work,
+                        sdk.sources());
+                yield work;
+            }
+            case TYPESCRIPT -> TypeScriptBuild.ofToday();
+        };
+    }
+
+    /** Adds one driver for each language but Java. */
+    SdkDrivers add(String suffix, Build build) throws IOException, InterruptedException {
+        for (Sdk sdk : Sdk.values()) {
+            try {
+                if (Sdk.isChosen(sdk.name()) && System.getProperty("sdk.driver") == null) {
+                    starters.put(sdk + suffix, build.of(sdk));
+                }
+            } catch (TestAbortedException missing) {
+                System.out.println(sdk + suffix + " is left out: " + missing.getMessage());
+            }
+        }
+        return this;
+    }
+
+    SdkDrivers addJava(String suffix, Starter starter) {
+        if (Sdk.isChosen("JAVA")) {
+            starters.put("JAVA" + suffix, starter);
+        }
+        return this;
+    }
+
+    /** One driver of each kind. Skips the calling test if there is none. */
+    Running start() throws IOException {
+        assumeTrue(!starters.isEmpty(), "no language is left");
+        Running running = new Running(new TreeMap<>());
+        for (Map.Entry<String, Starter> each : starters.entrySet()) {
+            running.byName.put(each.getKey(), each.getValue().start());
+        }
+        return running;
+    }
+
+    /** Closing them fails if an SDK has left an error unhandled. */
+    record Running(Map<String, SdkDriver> byName) implements AutoCloseable {
+        @Override
+        public void close() {
+            byName.values().forEach(SdkDriver::close);
+            byName.forEach((name, driver) -> assertThat(driver.complaints())
+                    .as("errors that %s has left unhandled", name)
+                    .doesNotContain("Traceback", "Warning", "panic"));
+        }
+    }
+}

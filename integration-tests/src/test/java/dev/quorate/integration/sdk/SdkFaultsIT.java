@@ -1,0 +1,124 @@
+package dev.quorate.integration.sdk;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.FormerRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** All SDKs go on while the processes of nodes are slowed down, paused, cut off and killed. The last situation replaces a node, so the tests have an order. */
+@ExtendWith(NodeLogs.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class SdkFaultsIT {
+    private static final int KILLS = Boolean.getBoolean("sdk.full") ? 16 : 2;
+    private static final int CHANGES_OF_A_PHASE = 200;
+
+    private final ConformanceCluster nodes = new ConformanceCluster();
+    private Path folder;
+    private SdkDrivers today;
+
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void start(@TempDir Path temporary) throws IOException, InterruptedException {
+        folder = temporary;
+        today = SdkDrivers.ofToday(folder);
+        nodes.startProcesses(folder.resolve("nodes"));
+    }
+
+    @AfterAll
+    void stop() {
+        nodes.close();
+    }
+
+    /** These SDKs follow no shares, so a node that limps sends them away. Their leases need not survive that. */
+    @Order(1)
+    @TestFactory
+    Stream<DynamicTest> thePreviousSdksOutlastSlowAndStalledDisks() throws Exception {
+        FormerSdks previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
+        Stream<Situation> diskFaults = Situation.all().stream()
+                .filter(situation -> situation.has("disk"))
+                .map(situation ->
+                        situation.with(lines -> lines.filter(line -> line.disturbsANode() || isOfAllCalls(line))));
+        return SituationTests.of(diskFaults, previous.allSdks(), nodes);
+    }
+
+    private static boolean isOfAllCalls(Situation.Line line) {
+        return line.op().equals("calls")
+                || line.op().equals("putMany") && !line.fields().has("watched");
+    }
+
+    @Order(2)
+    @TestFactory
+    Stream<DynamicTest> everySdkConforms() throws IOException {
+        return SituationTests.of(Situation.all().stream().filter(Situation::disturbsNodes), today, nodes);
+    }
+
+    @Order(3)
+    @Test
+    void programsInAllLanguagesChangeTheSameCartsWhileNodesAreKilled() throws Exception {
+        System.out.println("SdkFaultsIT: seed " + Trial.SEED + "; repeat it with -Dseed=" + Trial.SEED);
+        SharedCarts carts = new SharedCarts();
+        AtomicBoolean over = new AtomicBoolean();
+        List<Future<?>> programs = new ArrayList<>();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (SdkDrivers.Running drivers = today.start()) {
+            try {
+                for (SdkDriver driver : drivers.byName().values()) {
+                    Random random = new Random(Trial.SEED + programs.size());
+                    SharedCarts.connect(driver, nodes.cluster());
+                    programs.add(threads.submit(() -> {
+                        while (!over.get()) {
+                            carts.change(driver, random);
+                        }
+                    }));
+                }
+                killNodesInTurn(carts);
+            } finally {
+                over.set(true);
+                threads.shutdown();
+                for (Future<?> program : programs) {
+                    program.get();
+                }
+            }
+            System.out.println("SdkFaultsIT: " + drivers.byName().keySet() + ": " + carts);
+            drivers.byName().values().forEach(carts::judge);
+        }
+    }
+
+    private void killNodesInTurn(SharedCarts carts) throws Exception {
+        List<ClusterNode> all = nodes.cluster().nodes();
+        for (int kills = 0; kills < KILLS; kills++) {
+            for (String fault : List.of("kill", "start")) {
+                int before = carts.changes();
+                await().until(() -> carts.changes() >= before + CHANGES_OF_A_PHASE);
+                nodes.disturb(fault, all.get(kills % all.size()));
+            }
+        }
+    }
+}

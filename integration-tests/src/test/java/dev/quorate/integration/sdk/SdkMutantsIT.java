@@ -1,0 +1,54 @@
+package dev.quorate.integration.sdk;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The own tests of the SDKs for Python, Go and TypeScript notice the loss of each rule. The subclasses of {@link SdkPackageChecks} show that they pass otherwise. */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class SdkMutantsIT {
+    private static final Predicate<String> CHOSEN =
+            Pattern.compile(System.getProperty("sdk.mutants", "")).asPredicate();
+
+    @TempDir
+    private Path folder;
+
+    @TestFactory
+    Stream<DynamicTest> python() throws Exception {
+        return caught(Sdk.PYTHON, () -> PythonEnvironment.toTest(Sdk.PYTHON.copyTo(folder)));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> go() throws Exception {
+        return caught(Sdk.GO, () -> {
+            Sdk.GO.succeedOrSkip("go mod download", folder, Sdk.GO.sources());
+            return Sdk.GO.sources();
+        });
+    }
+
+    @TestFactory
+    Stream<DynamicTest> typeScript() throws Exception {
+        return caught(Sdk.TYPESCRIPT, TypeScriptBuild::ofToday);
+    }
+
+    private Stream<DynamicTest> caught(Sdk sdk, Callable<Path> preparation) throws Exception {
+        assumeTrue(Sdk.isChosen(sdk.name()));
+        Path prepared = preparation.call();
+        return SdkMutant.of(sdk).stream()
+                .filter(mutant -> CHOSEN.test(mutant.toString()))
+                .map(mutant -> dynamicTest(
+                        mutant.toString(),
+                        () -> mutant.assertCaught(prepared, Files.createTempDirectory(folder, "mutant"))));
+    }
+}
