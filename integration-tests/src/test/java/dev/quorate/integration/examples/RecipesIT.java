@@ -1,12 +1,11 @@
 package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.integration.sdk.Sdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,20 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands and programs of docs/recipes.md and docs/query-recipes.md against three nodes. The assertions are in {@code src/test/python}. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class RecipesIT {
-    private static final String INSTALL = """
-            python3 -m venv venv
-            venv/bin/pip install --no-compile "$QUORATE/sdk-python"
-            cp "$REPOSITORY/integration-tests/src/test/python/test_recipes.py" .
-            """;
-
     @Test
     void everyRecipeDoesWhatItsPageSays(@TempDir Path work) throws Exception {
-        assumeTrue(Sdk.PYTHON.install(work, "", INSTALL) != null, "python3 or its registry is missing");
+        Path shop = work.resolve("shop");
+        PythonEnvironment.withSdk(shop);
         String page = Files.readString(Sdk.REPOSITORY.resolve("docs/recipes.md"))
                 + Files.readString(Sdk.REPOSITORY.resolve("docs/query-recipes.md"));
-        try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 138))) {
+        try (Cluster cluster =
+                Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 138).inThisJvm())) {
             found("(?m)^    kvctl (.*)", page).forEach(command -> cluster.administer(command.split(" ", -1)));
             String settings = "'%s', ca='%s', token='%s', timeout=30"
                     .formatted(
@@ -44,8 +38,10 @@ final class RecipesIT {
             String module =
                     String.join("\n", found("(?s)```python\n(.*?)```", page)).replace("\"127.0.0.1:7400\"", settings);
             assertThat(module).contains(settings);
-            Path shop = work.resolve("shop");
             Files.writeString(shop.resolve("recipes.py"), module);
+            Files.copy(
+                    Sdk.REPOSITORY.resolve("integration-tests/src/test/python/test_recipes.py"),
+                    shop.resolve("test_recipes.py"));
 
             assertThat(Sdk.succeed("venv/bin/python -m unittest test_recipes", work, shop)
                             .said())

@@ -2,9 +2,7 @@ package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -13,7 +11,7 @@ import dev.quorate.integration.examples.Schedulers.Attempt;
 import dev.quorate.integration.examples.Schedulers.Start;
 import dev.quorate.integration.process.ShiftedClock;
 import dev.quorate.integration.process.Signals;
-import dev.quorate.integration.sdk.Sdk;
+import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
@@ -35,14 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes {@code examples/scheduler} through signals, a pause, a killed node and wrong clocks. Each fault of a leader strikes in the middle of a run. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class SchedulerExampleIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Map<String, Integer> SECONDS_OF_JOBS = Map.of("tick", 1, "report", 3);
     private static final String REFUSAL = "deposed: the ledger has refused";
-    private static final int MOST_PAUSES = 3;
-    private static final String INSTALL =
-            "python3 -m venv venv; venv/bin/pip install --no-compile \"$QUORATE/sdk-python\"";
+
+    /** A poll reads a log or starts a process. */
+    private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
 
     @TempDir
     Path work;
@@ -54,7 +50,7 @@ final class SchedulerExampleIT {
 
     @Test
     void noJobRunsTwiceOrIsMissed() throws Exception {
-        assumeTrue(Sdk.PYTHON.install(work, "", INSTALL) != null, "python3 or its registry is missing");
+        PythonEnvironment.withSdk(work.resolve("shop"));
         try (Cluster prepared = Cluster.prepare(work.resolve("cluster"), ClusterPlan.of(3, 142))) {
             cluster = prepared;
             startNodes();
@@ -109,7 +105,7 @@ final class SchedulerExampleIT {
     private void stopTheLeader() throws Exception {
         leaderInARun();
         // On a busy machine, the lease may pass to another scheduler meanwhile, whose run is then held.
-        await().atMost(PATIENCE)
+        await().pollInterval(BETWEEN_POLLS)
                 .untilAsserted(() -> assertThat(schedulers.status())
                         .contains(":" + schedulers.leader().pid() + "\n", "report: every 3 s"));
         Process leader = schedulers.leader();
@@ -133,14 +129,14 @@ final class SchedulerExampleIT {
      * is not asked, and the next leader is paused.
      */
     private void pauseTheLeader() throws Exception {
-        for (int pauses = 0; pauses < MOST_PAUSES && !schedulers.log().contains(REFUSAL); pauses++) {
+        while (!schedulers.log().contains(REFUSAL)) {
             Process leader = leaderInARun();
             long terms = schedulers.timesOnStandby(leader);
             Signals.send("STOP", leader.toHandle());
             schedulers.letRunsEnd();
             awaitProgress();
             Signals.send("CONT", leader.toHandle());
-            await("the end of its term").atMost(PATIENCE).until(() -> schedulers.timesOnStandby(leader) > terms);
+            await("the end of its term").until(() -> schedulers.timesOnStandby(leader) > terms);
         }
     }
 
@@ -148,11 +144,11 @@ final class SchedulerExampleIT {
     private void setTheClockOfANodeAhead() throws Exception {
         for (ClusterNode node : new LinkedHashSet<>(List.of(firstOwner("leader"), firstOwner("clock")))) {
             clocksOfNodes.get(node.id()).shift(Duration.ofDays(365));
-            await().atMost(PATIENCE).until(() -> node.logText().contains("days ahead"));
+            await().pollInterval(BETWEEN_POLLS).until(() -> node.logText().contains("days ahead"));
             awaitProgress();
             clocksOfNodes.get(node.id()).shift(Duration.ZERO);
             // Two wrong clocks at once would be a majority.
-            await().atMost(PATIENCE)
+            await().pollInterval(BETWEEN_POLLS)
                     .until(() -> node.logText().lastIndexOf("agrees with the cluster's time")
                             > node.logText().lastIndexOf("days ahead"));
         }
@@ -178,7 +174,7 @@ final class SchedulerExampleIT {
 
     private Process leaderInARun() throws IOException {
         schedulers.holdRuns();
-        await("a run").atMost(PATIENCE).until(schedulers::holdsARun);
+        await("a run").until(schedulers::holdsARun);
         return schedulers.leader();
     }
 
@@ -186,7 +182,6 @@ final class SchedulerExampleIT {
     private long awaitProgress() {
         long nowSeconds = Instant.now().getEpochSecond();
         await("a run after " + nowSeconds)
-                .atMost(PATIENCE)
                 .until(() -> schedulers.starts().stream()
                         .anyMatch(start -> start.attempt().dueSeconds() > nowSeconds));
         return nowSeconds;

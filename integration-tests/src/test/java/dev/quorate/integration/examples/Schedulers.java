@@ -8,6 +8,7 @@ import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ShiftedClock;
 import dev.quorate.integration.sdk.Sdk;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.Map;
 
 /** The processes of {@code examples/scheduler}, whose clocks are all wrong, and a job that a test can hold in the middle of a run. */
 final class Schedulers implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private static final String JOB = """
             echo $JOB_NAME $JOB_DUE $QUORATE_FENCE $(date +%s) >>starts
@@ -65,7 +65,7 @@ final class Schedulers implements AutoCloseable {
     }
 
     private String output(List<String> command) throws IOException, InterruptedException {
-        Ended ended = Programs.run(command, variables, work, PATIENCE);
+        Ended ended = Programs.run(command, variables, work, Patience.LIMIT);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended.out();
     }

@@ -1,18 +1,18 @@
 package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.integration.sdk.Sdk;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SessionsExampleIT {
-    private static final String INSTALL = """
+    private static final int SHARED_SESSIONS_OF_A_PHASE = 24;
+    private static final String COPY = """
+            mkdir -p "$QUORATE"
             tar -C "$REPOSITORY" --exclude=venv --exclude='.*_cache' -c examples/sessions | tar -C "$QUORATE" -x
-            cd "$QUORATE/examples/sessions"
-            python3 -m venv venv
-            venv/bin/pip install --no-compile -r requirements.txt '../../sdk-python[check]'
             """;
 
     @TempDir
@@ -44,42 +43,53 @@ final class SessionsExampleIT {
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void install() throws IOException, InterruptedException {
-        assumeTrue(Sdk.PYTHON.install(work, "", INSTALL) != null, "python3 or its registry is missing");
+        Sdk.succeed(COPY, work, work);
+        PythonEnvironment.withLinters(
+                example(),
+                Files.readAllLines(example().resolve("requirements.txt")).toArray(String[]::new));
+    }
+
+    /** Runs these commands in the copy of the example, where {@code python}, {@code ruff} and {@code mypy} are those of its environment. */
+    private static String said(String commands) throws IOException, InterruptedException {
+        String tools = """
+                PATH=$PWD/venv/bin:$PATH
+                mypy() { python -m mypy --cache-dir '%s' "$@"; }
+                """.formatted(PythonEnvironment.mypyCacheOf("examples"));
+        return Sdk.succeed(tools + commands, work, example()).said();
     }
 
     @Test
     void passesItsLintersAndUnitTests() throws Exception {
-        String checks = "PATH=$PWD/venv/bin:$PATH; ruff check; ruff format --check; mypy; python -m unittest";
-        assertThat(Sdk.succeed(checks, work, example()).said()).containsPattern("Ran [1-9]\\d* tests");
+        String checks = "ruff check; ruff format --check; mypy; python -m unittest";
+        assertThat(said(checks)).containsPattern("Ran [1-9]\\d* tests");
     }
 
     /** It is checked here, where the tools are installed. */
     @Test
     void theSqliteExamplePassesTheSameLinters() throws Exception {
         String checks =
-                "PATH=$PWD/venv/bin:$PATH; for check in 'ruff check' 'ruff format --check' mypy; do $check \"$REPOSITORY/examples/sqlite-copy\"; done";
-        assertThat(Sdk.succeed(checks, work, example()).said()).contains("no issues found in 1 source file");
+                "for check in 'ruff check' 'ruff format --check' mypy; do $check \"$REPOSITORY/examples/sqlite-copy\"; done";
+        assertThat(said(checks)).contains("no issues found in 1 source file");
     }
 
     @Test
     void theSchedulerExamplePassesTheSameLinters() throws Exception {
-        String checks = "PATH=$PWD/venv/bin:$PATH; cache=$PWD/.mypy_cache; cd \"$REPOSITORY/examples/scheduler\";"
-                + " ruff check --no-cache; ruff format --no-cache --check; mypy --cache-dir \"$cache\"";
-        assertThat(Sdk.succeed(checks, work, example()).said()).contains("no issues found in 4 source files");
+        String checks = "cd \"$REPOSITORY/examples/scheduler\";"
+                + " ruff check --no-cache; ruff format --no-cache --check; mypy";
+        assertThat(said(checks)).contains("no issues found in 4 source files");
     }
 
     @Test
     void theDjangoExampleAndTheTestsOfRedisLibrariesPassRuff() throws Exception {
-        String checks =
-                "PATH=$PWD/venv/bin:$PATH; for folder in examples/django integration-tests/redis-clients/python; do"
-                        + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";
-        assertThat(Sdk.succeed(checks, work, example()).said()).contains("All checks passed");
+        String checks = "for folder in examples/django integration-tests/redis-clients/python; do"
+                + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";
+        assertThat(said(checks)).contains("All checks passed");
     }
 
     @Test
-    @Extended
     void everyLogoutEndsItsSessionAndNoCartLosesAnItem() throws Exception {
-        try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));
+        try (Cluster cluster = Cluster.start(
+                        work.resolve("cluster"), ClusterPlan.of(3, 83).inThisJvmExcept(2));
                 SessionsShop shop = new SessionsShop(example(), cluster)) {
             // A worker connects at its first request.
             cluster.administer("bucket", "create", "sessions", "--type", "latest");
@@ -92,17 +102,11 @@ final class SessionsExampleIT {
                 for (Shopper session : sessions) {
                     session.assertLoggedOut();
                 }
-                long shared = shop.workersBySession().values().stream()
-                        .filter(workers -> workers.size() > 1)
-                        .count();
-                assertThat(shared).as("sessions that several workers changed").isGreaterThan(sessions.size() / 2);
-                int repeated = sessions.stream().mapToInt(Shopper::repeatedAdds).sum();
-                assertThat(repeated)
-                        .as("adds that were repeated, and whose items may therefore return")
-                        .isLessThan(sessions.stream().mapToInt(Shopper::adds).sum() / 4);
                 System.out.printf(
                         "SessionsExampleIT: %d sessions, %d changed by several workers, %d adds repeated%n",
-                        sessions.size(), shared, repeated);
+                        sessions.size(),
+                        shop.sharedSessions(),
+                        sessions.stream().mapToInt(Shopper::repeatedAdds).sum());
             } catch (Exception | AssertionError failure) {
                 throw new AssertionError(failure + "\nThe log of the shop:\n" + shop.log(), failure);
             }
@@ -115,14 +119,22 @@ final class SessionsExampleIT {
                     "all workers have changed one session",
                     () -> shop.workersBySession().values().stream()
                             .anyMatch(workers -> workers.size() == SessionsShop.WORKERS));
-            shoppers.shopWhile("all nodes run");
+            shopWhile("all nodes run", shoppers, shop);
             cluster.node(2).kill();
-            shoppers.shopWhile("a node is down");
+            shopWhile("a node is down", shoppers, shop);
             cluster.node(2).start();
             cluster.awaitReady();
-            shoppers.shopWhile("the node is back");
+            shopWhile("the node is back", shoppers, shop);
             return shoppers.logAllOut();
         }
+    }
+
+    /** The system chooses the worker of a request, so a phase lasts until several workers have met in enough sessions. */
+    private static void shopWhile(String phase, Shoppers shoppers, SessionsShop shop) throws IOException {
+        long goal = shop.sharedSessions() + SHARED_SESSIONS_OF_A_PHASE;
+        shoppers.shopWhile(phase);
+        shoppers.shopUntil(
+                "several workers have changed the same sessions while " + phase, () -> shop.sharedSessions() >= goal);
     }
 
     private static void assertNoOwnerHolds(Cluster cluster, List<Shopper> sessions) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +34,10 @@ final class SessionsShop implements AutoCloseable {
         // Threads keep more writes in flight when a node dies. Without keep-alive, each request may reach another
         // worker.
         ProcessBuilder builder = new ProcessBuilder(
-                        folder.resolve("venv/bin/gunicorn").toString(),
+                        folder.resolve("venv/bin/python").toString(),
+                        "-m",
+                        "gunicorn",
+                        "--timeout=0",
                         "--workers=" + WORKERS,
                         "--threads=4",
                         "--keep-alive=0",
@@ -59,7 +61,6 @@ final class SessionsShop implements AutoCloseable {
 
     URI awaitAddress() {
         return await("gunicorn listens")
-                .atMost(Duration.ofMinutes(1))
                 .failFast(() -> !gunicorn.isAlive())
                 .until(() -> LISTENING.matcher(log()).results().findFirst(), Optional::isPresent)
                 .map(match -> URI.create(match.group(1)))
@@ -72,6 +73,13 @@ final class SessionsShop implements AutoCloseable {
                 .results()
                 .collect(Collectors.groupingBy(
                         match -> match.group(2), Collectors.mapping(match -> match.group(1), Collectors.toSet())));
+    }
+
+    /** How many sessions more than one process has changed. */
+    long sharedSessions() throws IOException {
+        return workersBySession().values().stream()
+                .filter(workers -> workers.size() > 1)
+                .count();
     }
 
     String log() throws IOException {

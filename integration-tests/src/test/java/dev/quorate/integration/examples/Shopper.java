@@ -2,13 +2,13 @@ package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +44,9 @@ final class Shopper {
                 .getValue();
     }
 
-    void changeCart() throws IOException, InterruptedException {
+    /** Returns whether the change is judged exactly, which a repeated add is not. */
+    boolean changeCart() throws IOException, InterruptedException {
+        int repeatedBefore = repeatedAdds();
         if (cart.size() == FULL_CART) {
             post("/empty", "");
             cart.clear();
@@ -58,6 +60,7 @@ final class Shopper {
         String page = send(request("/"), 200).body();
         assertThat(page).contains("<h1>Cart of " + name + "</h1>");
         assertIsTheCart(ITEM.matcher(page).results().map(item -> item.group(1)).toList());
+        return repeatedAdds() == repeatedBefore;
     }
 
     /**
@@ -87,10 +90,6 @@ final class Shopper {
         return cookie;
     }
 
-    int adds() {
-        return itemsAdded;
-    }
-
     int repeatedAdds() {
         return addedRepeatedly.size();
     }
@@ -109,7 +108,7 @@ final class Shopper {
 
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(shop.resolve(path))
-                .timeout(Duration.ofMinutes(1))
+                .timeout(Patience.LIMIT)
                 .header("Cookie", "session=" + cookie);
     }
 

@@ -51,14 +51,15 @@ final class Shoppers implements AutoCloseable {
         shopper.logIn();
         boolean stays = user % 2 == 0;
         for (int made = 0; !stopping && (stays || made < CHANGES_OF_A_SHORT_SESSION); made++) {
-            shopper.changeCart();
-            changes.incrementAndGet(user);
+            if (shopper.changeCart()) {
+                changes.incrementAndGet(user);
+            }
         }
         shopper.logOut();
         loggedOut.add(shopper);
     }
 
-    /** Waits until every user has changed the cart a number of times from now on. */
+    /** Waits until every user has made a number of changes that are judged exactly, from now on. */
     void shopWhile(String phase) {
         int[] before = IntStream.range(0, USERS).map(changes::get).toArray();
         shopUntil(
@@ -69,7 +70,7 @@ final class Shoppers implements AutoCloseable {
 
     /** Fails as soon as a user gets a wrong page. */
     void shopUntil(String description, Callable<Boolean> condition) {
-        await(description).atMost(Duration.ofMinutes(2)).until(() -> {
+        await(description).pollInterval(Duration.ofMillis(100)).until(() -> {
             for (Future<?> user : users) {
                 if (user.isDone()) {
                     user.get();

@@ -2,23 +2,23 @@ package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.integration.sdk.Sdk;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.WriteOptions;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,12 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The program of {@code examples/sqlite-copy} and {@code kvctl watch} follow a bucket that two clients change, while they and nodes are killed and a node joins. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Extended
 final class SqliteCopyIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("changes.full") ? 100_000 : 3_000);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final String INSTALL =
-            "python3 -m venv venv; venv/bin/pip install --no-compile \"$QUORATE/sdk-python\"";
     private static final String DUMP = """
             import sqlite3
             database = sqlite3.connect("copy.db", timeout=60)
@@ -68,9 +64,10 @@ final class SqliteCopyIT {
 
     @Test
     void bothCopiesEqualAScan() throws Exception {
-        assumeTrue(Sdk.PYTHON.install(work, "", INSTALL) != null, "python3 or its registry is missing");
+        PythonEnvironment.withSdk(work.resolve("shop"));
         System.out.println("SqliteCopyIT: seed " + Trial.SEED + "; repeat it with -Dseed=" + Trial.SEED);
-        try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 131));
+        try (Cluster cluster = Cluster.start(
+                        work.resolve("cluster"), ClusterPlan.of(3, 131).inThisJvmExcept(1, 2));
                 QuorateClient one = cluster.client();
                 QuorateClient other = cluster.client();
                 Consumers started = new Consumers(cluster, work)) {
@@ -95,7 +92,7 @@ final class SqliteCopyIT {
             Changes join = new Changes("SqliteCopyIT", cluster);
             join.commit(join.plan(List.of()));
             change(KEYS / 10).join();
-            join.awaitDone(PATIENCE);
+            join.awaitDone(Patience.LIMIT);
             change(KEYS / 10).join();
             patiently()
                     .untilAsserted(() -> assertThat(scanned())
@@ -116,8 +113,11 @@ final class SqliteCopyIT {
         }
     }
 
+    /** A poll starts a process, and most also scan the bucket. */
     private ConditionFactory patiently() {
-        return await().atMost(PATIENCE).ignoreException(QuorateException.class).failFast(consumers::assertRunning);
+        return await().pollInterval(Duration.ofMillis(500))
+                .ignoreException(QuorateException.class)
+                .failFast(consumers::assertRunning);
     }
 
     private String python() {
@@ -172,7 +172,7 @@ final class SqliteCopyIT {
         if (Files.notExists(work.resolve("copy.db-wal"))) {
             return Set.of();
         }
-        Programs.Ended dump = Programs.run(List.of(python(), "-c", DUMP), Map.of(), work, PATIENCE);
+        Programs.Ended dump = Programs.run(List.of(python(), "-c", DUMP), Map.of(), work, Patience.LIMIT);
         assertThat(dump.exitCode()).as("%s", dump).isZero();
         return new TreeSet<>(dump.out().lines().toList());
     }

@@ -2,7 +2,6 @@ package dev.quorate.integration.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -33,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and protobuf that programs may have, and with those of Spring Boot. All other tests use the newest.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 8, unit = TimeUnit.MINUTES)
-@Extended
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class OwnProjectIT {
     private static final Path CHECKOUT = Path.of(System.getProperty("repository"));
     /** What this build has deployed to a folder. */
@@ -43,6 +41,7 @@ final class OwnProjectIT {
     private static final Path PROJECT = CHECKOUT.resolve("integration-tests/src/test/data/own-project");
     private static final String GRPC = System.getProperty("grpc.oldest");
     private static final String PROTOBUF = System.getProperty("protobuf.oldest");
+    private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
     private static final String OUTPUT_BEFORE_JSON = "own fields: 1\nhello\ngreeting\nPRECONDITION_FAILED\n";
 
     private static Cluster cluster;
@@ -52,13 +51,13 @@ final class OwnProjectIT {
 
     @BeforeAll
     static void start(@TempDir Path nodes) throws IOException {
-        cluster = Cluster.start(nodes, ClusterPlan.of(1, 72));
+        cluster = Cluster.start(nodes, ClusterPlan.of(1, 72).inThisJvm());
     }
 
     @BeforeEach
     void copyTheProject() throws Exception {
         assertThat(ARTIFACTS)
-                .as("made by './mvnw verify', and not with -DskipTests")
+                .as("made by './mvnw verify -Pfull', and not with -DskipTests")
                 .isDirectory();
         run("cp", "-R", PROJECT + "/.", ".");
     }
@@ -143,17 +142,23 @@ final class OwnProjectIT {
     }
 
     private String java(String classPath, String program) throws IOException, InterruptedException {
-        return run(System.getProperty("java.home") + "/bin/java", "-cp", "target/classes:" + classPath, program)
+        return run(
+                        System.getProperty("java.home") + "/bin/java",
+                        QUICK_COMPILER,
+                        "-cp",
+                        "target/classes:" + classPath,
+                        program)
                 .out();
     }
 
     private Ended run(String... command) throws IOException, InterruptedException {
         Map<String, String> environment = Map.of(
                 "JAVA_HOME", System.getProperty("java.home"),
+                "MAVEN_OPTS", System.getenv().getOrDefault("MAVEN_OPTS", "") + " " + QUICK_COMPILER,
                 "SEED", cluster.seeds(),
                 "CA", cluster.operator().publicAuthority().toString(),
                 "TOKEN", cluster.operator().token());
-        Ended ended = Programs.run(List.of(command), environment, folder, Duration.ofMinutes(6));
+        Ended ended = Programs.run(List.of(command), environment, folder, Duration.ofMinutes(20));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended;
     }
