@@ -16,5 +16,5 @@ install() {
 check() {
     unset PYTHONDONTWRITEBYTECODE
     export PYTHONPYCACHEPREFIX="$PWD/bytecode" PYTHONPATH="$PWD/django-source/tests" REDIS_SOURCE="$PWD/redis-source"
-    venv/bin/python -m pytest -q -rfEsR -p no:cacheprovider --tb=short "$suite/test_$1.py"
+    venv/bin/python -m pytest -q -rfEs -p no:cacheprovider --tb=short "$suite/test_$1.py"
 }

@@ -20,8 +20,10 @@ final class GatewayFaults {
     /** The default. Commands reach it during the faults, so their outcomes become unknown. */
     static final Duration DEADLINE = Duration.ofSeconds(2);
 
+    /** A poll asks another process. */
+    static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
+
     private static final int OPERATIONS_PER_FAULT = 400;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final Random random = new Random(Trial.SEED);
     private final Cluster cluster;
@@ -100,7 +102,7 @@ final class GatewayFaults {
     private void awaitMissed(ClusterNode node) throws IOException {
         ClusterNode other = cluster.node(node.number() % cluster.nodes().size() + 1);
         await(other.id() + " misses " + node.id())
-                .atMost(PATIENCE)
+                .pollInterval(BETWEEN_POLLS)
                 .ignoreException(StatusRuntimeException.class)
                 .until(() -> other.unreachableBecause(node.id()).isPresent());
         goOn(other.id() + " has noticed it", OPERATIONS_PER_FAULT / 2);
@@ -132,7 +134,7 @@ final class GatewayFaults {
     }
 
     private static void awaitThat(String what, Callable<Boolean> condition) {
-        await(what).atMost(PATIENCE).until(condition);
+        await(what).pollInterval(BETWEEN_POLLS).until(condition);
     }
 
     private Porcupine.Progress progress() throws IOException {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -44,8 +43,6 @@ record GatewayMetrics(URI url) {
     /** The gateway closes a connection whose request comes late, as it may on a busy machine. */
     private String text() {
         return await("the gateway's metrics")
-                .atMost(Duration.ofMinutes(2))
-                .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> fetch("/metrics"), Objects::nonNull);
     }

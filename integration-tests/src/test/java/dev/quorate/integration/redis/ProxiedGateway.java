@@ -32,7 +32,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * as {@code localhost}. This process resolves that name to a loopback address of its own, at which a proxy has the nodes' ports.
  */
 final class ProxiedGateway implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final Direction TO_NODES = new Direction(0, 1);
 
     private final int port = FreePorts.next();
@@ -101,7 +100,7 @@ final class ProxiedGateway implements AutoCloseable {
 
     void awaitServing() {
         await("the gateway serves")
-                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(100))
                 .failFast(() -> assertThat(process.isAlive()).as(log()).isTrue())
                 .until(metrics()::isServing);
     }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauses;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Real Redis clients use three nodes with TLS through two gateways: outside libraries, the Django example, and Porcupine's clients. The tests share the
- * cluster, so those with faults come last. {@code -Dredis.full=true} runs all libraries, and causes Porcupine's faults ten times.
+ * cluster, so those with faults come last. {@code -Dredis.full=true} runs all libraries and their tests of short expiries, and causes Porcupine's faults ten times.
  */
 @ExtendWith(NodeLogs.class)
 @EnabledOnOs(OS.LINUX)
@@ -158,7 +157,6 @@ final class RedisClientsIT {
     /** The control for the next test: a key has two values if the gateways give it different buckets. */
     @Order(3)
     @Test
-    @Extended
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
         buildChecker();
         List<String> urls = List.of(independent.url(1), single.url(0));
@@ -167,7 +165,7 @@ final class RedisClientsIT {
                 long steps = gateway.metrics().value("steps_total") + 100;
                 long answered = clients.progress(urls).answered() + 200;
                 await("answers of each gateway")
-                        .atMost(Duration.ofMinutes(5))
+                        .pollInterval(GatewayFaults.BETWEEN_POLLS)
                         .until(() -> gateway.metrics().value("steps_total") >= steps
                                 && clients.progress(urls).answered() >= answered);
             }
@@ -188,7 +186,6 @@ final class RedisClientsIT {
 
     @Order(4)
     @Test
-    @Extended
     void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
         buildChecker();
         System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);

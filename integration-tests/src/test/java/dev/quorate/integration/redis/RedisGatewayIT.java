@@ -20,6 +20,7 @@ import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.Socket;
@@ -64,7 +65,6 @@ import redis.clients.jedis.resps.ScanResult;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RedisGatewayIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder;
@@ -97,7 +97,6 @@ final class RedisGatewayIT {
                 folder.resolve("shop.pem"),
                 authority.issueClient("shop", Instant.now(), Duration.ofDays(1)).pem());
         await("all nodes know the user")
-                .atMost(PATIENCE)
                 .ignoreException(StatusRuntimeException.class)
                 .until(() ->
                         cluster.nodes().stream().allMatch(node -> node.users().contains("shop")));
@@ -157,10 +156,8 @@ final class RedisGatewayIT {
             redis.set("decade", "v", SetParams.setParams().ex(TimeUnit.DAYS.toSeconds(3650)));
             assertThat(redis.set("lock", "first", SetParams.setParams().nx().px(20)))
                     .isEqualTo("OK");
-            await().atMost(PATIENCE)
-                    .until(() -> "OK"
-                            .equals(redis.set(
-                                    "lock", "second", SetParams.setParams().nx())));
+            await().until(() -> "OK"
+                    .equals(redis.set("lock", "second", SetParams.setParams().nx())));
             assertThat(redis.del("lock", "absent")).isOne();
             assertThat(web.get("lock").isPresent()).isFalse();
         }
@@ -223,8 +220,7 @@ final class RedisGatewayIT {
         }
         clients.forEach(CompletableFuture::join);
         try (Jedis redis = connect(plain)) {
-            String last = await().atMost(PATIENCE)
-                    .ignoreExceptionsInstanceOf(JedisDataException.class)
+            String last = await().ignoreExceptionsInstanceOf(JedisDataException.class)
                     .until(() -> redis.get("count"), Objects::nonNull);
             System.out.println("counted to " + last + ", with " + unknown + " unknown outcomes");
             assertThat(Long.parseLong(last)).isBetween(Collections.max(counts), counts.size() + unknown.get());
@@ -233,8 +229,7 @@ final class RedisGatewayIT {
 
     private static void awaitMore(Set<Long> counts, List<CompletableFuture<Void>> clients) {
         int goal = counts.size() + 20;
-        await().atMost(PATIENCE)
-                .until(() -> counts.size() >= goal || clients.stream().anyMatch(CompletableFuture::isDone));
+        await().until(() -> counts.size() >= goal || clients.stream().anyMatch(CompletableFuture::isDone));
     }
 
     private void count(Running gateway, Set<Long> counts, AtomicLong unknown, AtomicBoolean running) {
@@ -256,26 +251,19 @@ final class RedisGatewayIT {
     private void theTokenChangesWithoutARestart(Jedis redis, Running plain) throws IOException {
         String next = succeeds("user token shop");
         succeeds("user token shop --revoke 1");
-        await().atMost(PATIENCE)
-                .untilAsserted(
-                        () -> assertThatThrownBy(() -> redis.get("count")).hasMessageStartingWith("NOPERM"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> redis.get("count")).hasMessageStartingWith("NOPERM"));
         Files.writeString(folder.resolve("token"), next);
         awaitLine(plain, "reloaded the token");
-        await().atMost(PATIENCE)
-                .ignoreExceptionsInstanceOf(JedisDataException.class)
-                .until(() -> redis.exists("count"));
+        await().ignoreExceptionsInstanceOf(JedisDataException.class).until(() -> redis.exists("count"));
     }
 
     private void thePasswordsChangeWithoutARestart(Running secure) throws IOException {
         try (Jedis client = connect(secure)) {
             Files.writeString(folder.resolve("passwords"), "next\n");
-            await().atMost(PATIENCE)
-                    .ignoreExceptionsInstanceOf(JedisDataException.class)
+            await().ignoreExceptionsInstanceOf(JedisDataException.class)
                     .until(() -> client.auth("next").equals("OK"));
             assertThatThrownBy(() -> client.auth("former")).hasMessageStartingWith("WRONGPASS");
-            await().atMost(PATIENCE)
-                    .ignoreExceptionsInstanceOf(JedisDataException.class)
-                    .until(() -> client.exists("count"));
+            await().ignoreExceptionsInstanceOf(JedisDataException.class).until(() -> client.exists("count"));
             Files.writeString(folder.resolve("passwords"), "a\nb\nc\n");
             awaitLine(secure, "and has 3");
             assertThat(client.auth("next")).isEqualTo("OK");
@@ -317,9 +305,9 @@ final class RedisGatewayIT {
                 node.pause();
             }
             socket.getOutputStream().write("*2\r\n$6\r\nEXISTS\r\n$5\r\ncount\r\n".getBytes(US_ASCII));
-            await().atMost(PATIENCE).until(() -> metrics.value("steps_running") == 1);
+            await().until(() -> metrics.value("steps_running") == 1);
             plain.process().destroy();
-            await().atMost(PATIENCE).until(() -> !metrics.isServing());
+            await().until(() -> !metrics.isServing());
             for (ClusterNode node : cluster.nodes()) {
                 node.resume();
             }
@@ -330,8 +318,7 @@ final class RedisGatewayIT {
     }
 
     private static void awaitLine(Running gateway, String words) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(Files.readString(gateway.log())).contains(words));
+        await().untilAsserted(() -> assertThat(Files.readString(gateway.log())).contains(words));
     }
 
     private Running start(String name, String options) throws IOException {
@@ -377,7 +364,7 @@ final class RedisGatewayIT {
             Socket socket = tls
                     ? context.getSocketFactory().createSocket(url.getHost(), url.getPort())
                     : new Socket(url.getHost(), url.getPort());
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) Patience.LIMIT.toMillis());
             return socket;
         } catch (IOException | GeneralSecurityException failure) {
             throw new JedisConnectionException(failure);

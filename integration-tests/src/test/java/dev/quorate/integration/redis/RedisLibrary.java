@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ThisRelease;
+import dev.quorate.integration.sdk.ToolCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -72,7 +74,8 @@ enum RedisLibrary {
 
     /** Returns what the test has printed. */
     String passAgainst(String url) throws IOException, InterruptedException {
-        return run(Map.of("REDIS_URL", url), test).out();
+        return run(Map.of("REDIS_URL", url, "SHORT_EXPIRIES", Boolean.getBoolean("redis.full") ? "1" : ""), test)
+                .out();
     }
 
     /** The folder in which the packages of its language are installed. */
@@ -88,7 +91,9 @@ enum RedisLibrary {
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(FOLDER.resolve("run").toString()));
         command.addAll(List.of(arguments));
-        Ended ended = Programs.run(command, environment, FOLDER, PATIENCE);
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("TOOL_CACHE", ToolCache.root().toAbsolutePath().toString());
+        Ended ended = Programs.run(command, variables, FOLDER, PATIENCE);
         assumeFalse(ended.exitCode() == MISSING, ended::err);
         assumeFalse(ended.exitCode() != 0 && OFFLINE.matcher(ended.err()).find(), "the registry cannot be reached");
         assertThat(ended.exitCode()).as("%s", ended).isZero();

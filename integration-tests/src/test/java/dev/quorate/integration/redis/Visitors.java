@@ -3,12 +3,12 @@ package dev.quorate.integration.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,6 @@ final class Visitors implements AutoCloseable {
     private static final int AT_ONCE = 4;
     private static final int VISITS_PER_PHASE = 20;
     private static final int MOST_VISITS_DURING_CHANGE = 24;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
     /** Django accepts any secret that the cookie and the header agree on. */
     private static final String CSRF_SECRET = "x".repeat(32);
 
@@ -82,7 +81,6 @@ final class Visitors implements AutoCloseable {
 
     private void awaitEnded(int visits, String phase) throws InterruptedException, ExecutionException {
         await("visits while " + phase)
-                .atMost(PATIENCE)
                 .until(() -> ended.get() >= visits || running.stream().anyMatch(Future::isDone));
         for (Future<Void> thread : running) {
             if (thread.isDone()) {
@@ -144,14 +142,14 @@ final class Visitors implements AutoCloseable {
     private HttpResponse<String> page(String path, String cookie, String form)
             throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(site.resolve(path))
-                .timeout(PATIENCE)
+                .timeout(Patience.LIMIT)
                 .header("Cookie", "csrftoken=" + CSRF_SECRET + "; " + cookie)
                 .header("X-CSRFToken", CSRF_SECRET);
         if (form != null) {
             request.header("Content-Type", "application/x-www-form-urlencoded")
                     .POST(HttpRequest.BodyPublishers.ofString(form));
         }
-        long giveUpAtNanos = System.nanoTime() + PATIENCE.toNanos();
+        long giveUpAtNanos = System.nanoTime() + Patience.LIMIT.toNanos();
         while (true) {
             Object failure;
             try {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -47,7 +46,6 @@ final class WaitingRoom implements AutoCloseable {
 
     URI awaitAddress() {
         return await("gunicorn listens")
-                .atMost(Duration.ofMinutes(3))
                 .failFast(() -> !gunicorn.isAlive())
                 .until(() -> LISTENING.matcher(log()).results().findFirst(), Optional::isPresent)
                 .map(match -> URI.create(match.group(1)))
