@@ -146,7 +146,8 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     }
 
     private synchronized void giveSignOfLife() {
-        signIsDue = !open.isEmpty() && client != null && node != null && port.lasting() == Fault.NONE;
+        boolean freezes = open.values().stream().anyMatch(each -> each.fault() == Fault.FREEZE);
+        signIsDue = !open.isEmpty() && !freezes && client != null && node != null && port.lasting() == Fault.NONE;
         if (signIsDue) {
             pushShare();
             SOON.execute(this::giveSignOfLife);
