@@ -103,12 +103,10 @@
     <!-- Tests provoke errors, whose logs would hide the progress. What a test prints goes into its report, in target/*-reports. -->
     <test.quiet>true</test.quiet>
     <!-- Options that only save time. Most tests run much code, and each part briefly, so the optimising compiler takes more time than it saves.
-         Without it, the room for code would shrink. -->
-    <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.tuning>
+         Without it, the room for code would shrink. The serial collector needs the least processor time. -->
+    <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m</test.tuning>
     <!-- The same for the nodes that a launcher starts in an integration test. -->
     <test.node.tuning>-XX:TieredStopAtLevel=1</test.node.tuning>
-    <!-- For tests that compute and allocate on one thread, and mind no pauses. Only Linux has huge pages. -->
-    <test.throughput>-XX:+UseSerialGC -Xms512m -Xmn256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.throughput>
     <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full", and integration tests only if they are tagged "quick". -->
     <test.tags>!full</test.tags>
     <it.tags>quick</it.tags>

@@ -30,7 +30,10 @@
   <profiles>
     <profile>
       <id>full</id>
-      <properties><test.tuning>${long.run.tuning}</test.tuning></properties>
+      <properties>
+        <!-- These tests cannot fail by being slow, so they take the time in which the others wait. On Linux, these priorities are nice values. -->
+        <test.tuning>${long.run.tuning} -XX:-PrintWarnings -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=12 -XX:CompilerThreadPriority=12 -XX:VMThreadPriority=12</test.tuning>
+      </properties>
     </profile>
     <profile>
       <id>soak</id>

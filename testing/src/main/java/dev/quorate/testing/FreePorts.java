@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -74,7 +75,7 @@ public final class FreePorts {
 
     /** On macOS, a server may listen on the loopback address beside one that has the same port on all addresses, so this also tries to connect. */
     static boolean isFree(int port) {
-        try (Socket client = new Socket()) {
+        try (Socket client = new Socket(Proxy.NO_PROXY)) {
             listenOn(port).close();
             client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return false;

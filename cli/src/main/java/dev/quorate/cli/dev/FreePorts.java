@@ -5,6 +5,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ final class FreePorts {
     }
 
     static boolean isAnswered(InetSocketAddress address) {
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(address, CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException refused) {
