@@ -12,6 +12,7 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.server.zstd.ZstdDictionary;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -156,7 +157,13 @@ class FailoverIT {
         });
         return InProcessKvctl.run(
                 folder,
-                Map.of("KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
+                Map.of(
+                        "KVCTL_CA",
+                        "ca.pem",
+                        "KVCTL_TIMEOUT",
+                        Patience.LIMIT.toSeconds() + "s",
+                        "HOME",
+                        folder.toString()),
                 withHosts.split(" "));
     }
 

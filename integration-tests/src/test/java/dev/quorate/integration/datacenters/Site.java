@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
@@ -11,6 +12,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ record Site(String name, Cluster cluster) {
     Ended kvctl(String... arguments) {
         return InProcessKvctl.run(
                 cluster.node(1).folder(),
-                Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"),
+                Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", Patience.LIMIT.toSeconds() + "s"),
                 arguments);
     }
 
@@ -74,8 +76,8 @@ record Site(String name, Cluster cluster) {
                 QuorateClient there = other.cluster.client()) {
             for (int from = 0; from < keys.size(); from += KEYS_PER_READ) {
                 List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_READ));
-                Map<String, Set<Sibling<String>>> ours = read(here, some);
-                Map<String, Set<Sibling<String>>> theirs = read(there, some);
+                Map<String, Set<Sibling<String>>> ours = Starvation.outlast(() -> read(here, some));
+                Map<String, Set<Sibling<String>>> theirs = Starvation.outlast(() -> read(there, some));
                 some.stream()
                         .filter(key -> ours.get(key).isEmpty() || !ours.get(key).equals(theirs.get(key)))
                         .forEach(differing::add);

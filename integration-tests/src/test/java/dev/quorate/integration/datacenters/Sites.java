@@ -29,20 +29,32 @@ final class Sites implements AutoCloseable {
     private static final Direction FORTH = new Direction(1, 2);
 
     private final Path folder;
+    private final boolean processes;
     private final List<Site> sites = new ArrayList<>();
     private final List<FaultProxy> lines = new ArrayList<>();
 
-    Sites(Path folder) {
+    /** @param processes false for nodes in this JVM */
+    Sites(Path folder, boolean processes) {
         this.folder = folder;
+        this.processes = processes;
     }
 
     /** Writes the files of a first cluster; starts no node. */
     Site found(String name, int nodes) throws IOException {
+        return found(name, nodes, processes);
+    }
+
+    /** The same for nodes that have to be processes. */
+    Site foundAsProcesses(String name, int nodes) throws IOException {
+        return found(name, nodes, true);
+    }
+
+    private Site found(String name, int nodes, boolean asProcesses) throws IOException {
         ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, Trial.SEED)
                 .withStorage(
                         Path.of("data"),
                         "{dir: %s, logSegment: 16MiB, logQueue: 4MiB, " + String.join(", ", STORAGE) + "}");
-        Site site = new Site(name, Cluster.prepare(folder.resolve(name), plan));
+        Site site = new Site(name, Cluster.prepare(folder.resolve(name), asProcesses ? plan : plan.inThisJvm()));
         sites.add(site);
         return site;
     }

@@ -6,10 +6,12 @@ import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -66,7 +68,7 @@ final class SteadyWrites implements AutoCloseable {
                 now.keys().add(key);
                 written.add(key);
             } else {
-                now.failures().add(failure);
+                now.failures().add(failure instanceof CompletionException ? failure.getCause() : failure);
             }
             room.release();
         });
@@ -74,6 +76,11 @@ final class SteadyWrites implements AutoCloseable {
 
     Bucket<String> bucket() {
         return bucket;
+    }
+
+    /** The number of acknowledged writes since the last {@link #take}. */
+    int acknowledged() {
+        return period.nanos().size();
     }
 
     /** The answers since the last call. */
@@ -87,7 +94,8 @@ final class SteadyWrites implements AutoCloseable {
     List<String> stop() throws InterruptedException {
         assertThat(writing.cancel(false)).as("%s was written to the end", site).isTrue();
         timer.shutdown();
-        assertThat(timer.awaitTermination(1, TimeUnit.MINUTES) && room.tryAcquire(mostInFlight, 1, TimeUnit.MINUTES))
+        assertThat(timer.awaitTermination(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        && room.tryAcquire(mostInFlight, Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .as("all writes are answered")
                 .isTrue();
         return List.copyOf(written);

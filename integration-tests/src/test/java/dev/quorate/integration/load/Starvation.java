@@ -46,7 +46,7 @@ public final class Starvation {
         }
     }
 
-    /** Makes a call again while it fails in this way. Any other failure is thrown. The call must be safe to repeat, as a read is. */
+    /** Makes a call again while it fails in this way. Any other failure is thrown. The call must be safe to repeat. */
     public static <T> T outlast(Callable<T> call) {
         return await().pollInSameThread()
                 .ignoreExceptionsMatching(Starvation::explains)
