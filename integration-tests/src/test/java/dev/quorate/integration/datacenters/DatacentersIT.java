@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.integration.Alone;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
-import dev.quorate.integration.load.Tolerance;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.Programs;
@@ -30,6 +28,8 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
+import dev.quorate.testing.Patience;
+import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,11 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** One cluster over several datacenters. {@code -Ddistance.requests=1000} measures latencies more exactly, and of 3+3 too. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Alone
 final class DatacentersIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration ROUND_TRIP = Duration.ofMillis(40);
     private static final int REQUESTS = Integer.getInteger("distance.requests", 30);
+    private static final int NEAR_KEYS = 30;
     private static final List<String> EAST = List.of("n1", "n2", "n3");
     private static final String DISTANT = "replication: {hedgeAfter: 200ms, standInAfter: 500ms}\n";
     private static final ReadOptions READ =
@@ -63,7 +63,6 @@ final class DatacentersIT {
     @TempDir
     private Path folder;
 
-    /** One test, since nine processes take long to start. */
     @Test
     void threeDatacentersSurviveTheLossOfOneAndReadNearCopies() throws Exception {
         Cluster cluster = Cluster.prepare(
@@ -72,21 +71,28 @@ final class DatacentersIT {
                         .withSlots(16)
                         .inDatacenters(3, "east", "west", "north")
                         .withPeersProxied()
-                        .withSettings(DISTANT + "buckets: [{name: default, id: 1, writeMode: strict}]\n"));
+                        .inThisJvmExcept(1, 2, 3)
+                        .withSettings(DISTANT + Trial.PROMPT_HINTS
+                                + "buckets: [{name: default, id: 1, writeMode: strict}]\n"));
         try (Trial trial = Trial.start("datacenters", cluster, 4, () -> spread(cluster))) {
             // East had all voters of the first ring.
-            await("a voter in each datacenter").atMost(PATIENCE).until(() -> {
-                GetClusterResponse seen =
-                        Changes.ask(cluster.node(4), stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
-                return seen.getNewVotersCount() == 0
-                        && seen.getVotersList().stream().filter(EAST::contains).count() == 1;
-            });
+            await("a voter in each datacenter")
+                    .pollInterval(Duration.ofMillis(100))
+                    .until(() -> {
+                        GetClusterResponse seen = Changes.ask(
+                                cluster.node(4), stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+                        return seen.getNewVotersCount() == 0
+                                && seen.getVotersList().stream()
+                                                .filter(EAST::contains)
+                                                .count()
+                                        == 1;
+                    });
             List<ClusterNode> east = List.copyOf(cluster.nodes().subList(0, 3));
-            trial.phase("east is killed", Tolerance.few(Trial.TIMEOUT));
+            trial.fault("east is killed");
             for (ClusterNode node : east) {
                 node.kill();
             }
-            trial.goOnFor(300);
+
             trial.phase("east stays away");
             trial.goOnFor(500);
             Changes.ask(
@@ -101,21 +107,16 @@ final class DatacentersIT {
             }
             cluster.awaitReady();
             trial.endLoad();
-            trial.awaitEqual(PATIENCE);
+            trial.awaitEqual();
             trial.judge();
 
             cluster.links().distance(ROUND_TRIP, cluster.plan().datacenters());
             compareLevels(cluster, "1+1+1");
-            // East has restarted, and far owners take the keys that a near one does not ask for yet.
-            await("east has its full shares")
-                    .atMost(Duration.ofMinutes(4))
-                    .pollInterval(Duration.ofSeconds(2))
-                    .untilAsserted(() -> readsTheNearCopy(cluster.node(1)));
+            awaitNearReads(cluster.node(1));
         }
     }
 
     @Test
-    @Extended
     void aClusterOfTheFormerReleaseKeepsItsKeysBeforeAndAfterTheNextPlan() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         try (Cluster cluster = Cluster.prepare(
@@ -136,14 +137,14 @@ final class DatacentersIT {
             }
             hasAll(cluster, keys);
             spread(cluster);
-            Replicas.awaitEqual(cluster.node(1), keys, PATIENCE);
+            Replicas.awaitEqual(cluster.node(1), keys, Patience.LIMIT);
             hasAll(cluster, keys);
         }
     }
 
     @Test
     @EnabledIfSystemProperty(named = "distance.requests", matches = "[0-9]+")
-    void aLocalQuorumOfThreeAndThreeTakesTheTimeOfItsDatacenter() throws Exception {
+    void aLocalQuorumOfThreeAndThreeCountsOnlyItsDatacenter() throws Exception {
         try (Cluster cluster = Cluster.start(
                 folder,
                 ClusterPlan.plaintextAtLevelOne(6, 2)
@@ -168,7 +169,7 @@ final class DatacentersIT {
         changes.commit(plan);
         System.out.printf(
                 "datacenters: %d moves in %d ms%n",
-                plan.getMovesCount(), changes.awaitDone(PATIENCE).toMillis());
+                plan.getMovesCount(), changes.awaitDone(Patience.LIMIT).toMillis());
         assertThat(datacentersOfRows(cluster)).containsOnly(all);
     }
 
@@ -205,44 +206,50 @@ final class DatacentersIT {
                                 bucket.put(Codec.utf8().encode(key), level.name(), WRITE.withConsistency(level))
                                         .report()
                                         .nodes()));
-                Latencies read = timed(shape + ", " + level + " get", key -> {
+                Duration median = timed(shape + ", " + level + " get", key -> {
                     Versioned<String> found = bucket.get(key, READ.withConsistency(level));
                     assertThat(found.value()).isEqualTo(level.name());
                     counted.addAll(found.report().nodes());
                 });
                 if (level == Consistency.QUORUM) {
-                    assertThat(read.median()).isGreaterThanOrEqualTo(ROUND_TRIP);
+                    assertThat(median).isGreaterThanOrEqualTo(ROUND_TRIP);
                 } else {
-                    read.assertNoRoundTrip();
+
                     assertThat(counted).isSubsetOf(EAST);
                 }
             }
         }
     }
 
-    /** By plain calls to one node, which has to forward two thirds of them. */
-    private static void readsTheNearCopy(ClusterNode asked) {
-        Latencies read = asked.askClientPort(channel -> timed("1+1+1, R=1 get at any node", key -> {
-            GetRequest.Builder get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
-            get.getOptionsBuilder().setR(1);
-            assertThat(KvServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(10, TimeUnit.SECONDS)
-                            .get(get.build())
-                            .getReport()
-                            .getCoordinator())
-                    .isIn(EAST);
-        }));
-        read.assertNoRoundTrip();
+    /**
+     * By plain calls to one node, which has to forward two thirds of them. Far owners take the keys that a near one does not ask for after a start or a limp,
+     * so this waits for twice as many keys as chance would give to east. {@code DatacentersTest} checks on virtual time that no near read waits for a far node.
+     */
+    private static void awaitNearReads(ClusterNode asked) {
+        Set<Integer> far = IntStream.range(0, NEAR_KEYS).boxed().collect(Collectors.toCollection(TreeSet::new));
+        asked.askClientPort(channel -> await("east serves the reads")
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptionsMatching(Starvation::explains)
+                .until(
+                        () -> {
+                            far.removeIf(key -> isReadInEast(channel, "distant-" + key));
+                            return far.size();
+                        },
+                        left -> left < NEAR_KEYS / 3));
     }
 
-    private record Latencies(Duration least, Duration median) {
-        /** A busy machine may slow down most reads. But if reads had to wait for another datacenter, not even one could be quicker than the way there. */
-        void assertNoRoundTrip() {
-            assertThat(Trial.FULL ? median : least).isLessThan(ROUND_TRIP);
-        }
+    private static boolean isReadInEast(ManagedChannel channel, String key) {
+        GetRequest.Builder get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+        get.getOptionsBuilder().setR(1);
+        var report = KvServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(Patience.LIMIT)
+                .get(get.build())
+                .getReport();
+        return EAST.contains(report.getCoordinator()) && EAST.containsAll(report.getNodesList());
     }
 
-    private static Latencies timed(String what, Consumer<String> request) {
+    /** Prints the latencies, and returns their median. */
+    private static Duration timed(String what, Consumer<String> request) {
         long[] nanos = new long[REQUESTS];
         for (int i = 0; i < REQUESTS; i++) {
             long began = System.nanoTime();
@@ -253,6 +260,6 @@ final class DatacentersIT {
         System.out.printf(
                 "datacenters: %-30s p50 %5.1f ms, p99 %5.1f ms%n",
                 what, nanos[REQUESTS / 2] / 1e6, nanos[REQUESTS * 99 / 100] / 1e6);
-        return new Latencies(Duration.ofNanos(nanos[0]), Duration.ofNanos(nanos[REQUESTS / 2]));
+        return Duration.ofNanos(nanos[REQUESTS / 2]);
     }
 }
