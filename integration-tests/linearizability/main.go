@@ -2,7 +2,8 @@
 // key's history with Porcupine.
 //
 // It shares no code with the nodes or the SDKs. A test drives it with one line of JSON for each step, and gets one line back.
-// The step {"endpoints": [...]} names the nodes or gateways to use, and {"check": true} ends the clients and checks their history.
+// The step {"endpoints": [...]} names the nodes or gateways to use, {"rate": 100} changes the pace, and {"check": true} ends the clients
+// and checks their history.
 package main
 
 import (
@@ -15,6 +16,7 @@ import (
 
 type step struct {
 	Endpoints []string `json:"endpoints"`
+	Rate      int      `json:"rate"`
 	Check     bool     `json:"check"`
 }
 
@@ -53,6 +55,8 @@ func main() {
 		var found verdict
 		if next.Check {
 			found = check(load.stop(cluster))
+		} else if next.Rate > 0 {
+			load.pace.Reset(timePerKey(next.Rate))
 		} else if err := cluster.use(next.Endpoints); err != nil {
 			log.Fatal(err)
 		}

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 )
@@ -109,7 +108,7 @@ func check(keys []*history) verdict {
 	found := verdict{Done: map[kind]int{}}
 	for _, key := range keys {
 		found.count(key)
-		switch porcupine.CheckOperationsTimeout(model, key.operations, time.Minute) {
+		switch porcupine.CheckOperationsTimeout(model, key.operations, patience) {
 		case porcupine.Ok:
 			found.Linearizable++
 		case porcupine.Illegal:

@@ -18,6 +18,8 @@ const (
 	// Each unknown outcome stays open to the end and may double the search, so keys change often.
 	operationsPerUse = 200
 	unknownPerUse    = 2
+	// patience only guards against hangs.
+	patience = 3 * time.Minute
 )
 
 // A history has all operations on one key that may have had an effect, or have seen one.
@@ -39,6 +41,7 @@ type workload struct {
 
 	answered, unknown atomic.Int64
 	begin             time.Time
+	pace              *time.Ticker
 	stopping          atomic.Bool
 	groups            sync.WaitGroup
 
@@ -46,10 +49,14 @@ type workload struct {
 	all, resting []*history
 }
 
+// timePerKey applies the rate to whole keys, so that the operations on one key always overlap.
+func timePerKey(rate int) time.Duration {
+	return time.Second * operationsPerUse / time.Duration(rate)
+}
+
 func (w *workload) start(nodes store) {
 	w.begin = time.Now()
-	// The pace applies to whole keys, so that the operations on one key always overlap.
-	pace := time.Tick(time.Second * operationsPerUse / time.Duration(w.rate))
+	w.pace = time.NewTicker(timePerKey(w.rate))
 	for group := range keysAtOnce {
 		clients := make([]*client, clientsPerKey)
 		for i := range clients {
@@ -57,7 +64,7 @@ func (w *workload) start(nodes store) {
 		}
 		w.groups.Go(func() {
 			for !w.stopping.Load() {
-				<-pace
+				<-w.pace.C
 				w.contend(clients, w.nextKey())
 			}
 		})
@@ -72,7 +79,7 @@ func (w *workload) stop(nodes store) []*history {
 	for _, key := range w.all {
 		reader.key = key.name
 		for began := time.Now(); w.record(reader, key, request{kind: get}) != done; {
-			if time.Since(began) > time.Minute {
+			if time.Since(began) > patience {
 				log.Fatalf("%s cannot be read in the healed cluster", key.name)
 			}
 		}

@@ -14,6 +14,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.StagedChange;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,13 +38,15 @@ final class LinearizabilityIT {
     private static final int FOUNDERS = 4;
     private static final int OPERATIONS_PER_FAULT = 1500;
     private static final int RATE = 1200;
+    /** While a short run waits for nodes, which need the processor to start. */
+    private static final int SLOW_RATE = OPERATIONS == 0 ? RATE / 6 : RATE;
     /** After this time a tombstone is due. */
     private static final Duration RIPENING = Duration.ofMinutes(10);
     /** After this time a key is used again. It leaves room for a collection, which takes up to six minutes. */
     private static final Duration REST = RIPENING.plusMinutes(8);
 
     private static final Duration LIMP = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration POLL = Duration.ofMillis(50);
 
     @TempDir
     private Path folder;
@@ -56,8 +59,8 @@ final class LinearizabilityIT {
     void historiesAreLinearizableUnderFaultsUnlessTheBucketHasSiblings() throws Exception {
         Porcupine.build(folder, "");
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
-        try (Cluster prepared =
-                Cluster.prepare(folder, ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied())) {
+        try (Cluster prepared = Cluster.prepare(
+                folder, ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS))) {
             cluster = prepared;
             cluster.node(2).launchedBy("env", "QUORATE_LOOPS=1");
             cluster.node(3).launchedBy("env", "QUORATE_LOOPS=4");
@@ -191,10 +194,10 @@ final class LinearizabilityIT {
     }
 
     private void joinReplaceAndLeave() throws Exception {
-        ClusterNode newcomer = cluster.join(1);
+        ClusterNode newcomer = join();
         change(newcomer.id() + " joins", List.of());
         newcomer.kill();
-        ClusterNode successor = cluster.join(1);
+        ClusterNode successor = join();
         change(successor.id() + " replaces it", List.of(Changes.replace(newcomer, successor)));
         cluster.forget(newcomer);
         change(successor.id() + " leaves", List.of(Changes.leave(successor)));
@@ -202,21 +205,37 @@ final class LinearizabilityIT {
         cluster.forget(successor);
     }
 
+    private ClusterNode join() throws IOException {
+        clients.pace(SLOW_RATE);
+        ClusterNode joined = cluster.join(1);
+        regainSpeed();
+        return joined;
+    }
+
     private void change(String what, List<StagedChange> staged) throws IOException {
         Changes changes = new Changes("LinearizabilityIT", cluster);
-        changes.commitBesideCollection(staged, PATIENCE);
+        changes.commitBesideCollection(staged, Patience.LIMIT);
         goOn(what);
-        changes.awaitDone(PATIENCE);
+        changes.awaitDone(Patience.LIMIT);
     }
 
     /** A second disk must not be lost before the first is filled again. */
-    private void awaitWhole() {
+    private void awaitWhole() throws IOException {
+        clients.pace(SLOW_RATE);
         cluster.awaitReady();
+        clients.pace(RATE);
         await("no node recovers")
-                .atMost(PATIENCE)
+                .pollInterval(POLL)
                 .ignoreException(StatusRuntimeException.class)
                 .until(() -> cluster.nodes().stream()
                         .allMatch(node -> node.status().getState().equals("READY")));
+        regainSpeed();
+    }
+
+    /** The next fault should meet operations in flight. */
+    private void regainSpeed() throws IOException {
+        clients.pace(RATE);
+        goOn("all nodes serve", OPERATIONS_PER_FAULT / 5);
     }
 
     private ClusterNode anyFounder() {
@@ -231,7 +250,8 @@ final class LinearizabilityIT {
         long before = answered();
         System.out.println("LinearizabilityIT: after " + before + " operations: " + phase);
         await("answers during: " + phase)
-                .atMost(PATIENCE.plusMillis(10L * operations))
+                .atMost(Patience.LIMIT.plusMillis(10L * operations))
+                .pollInterval(POLL)
                 .until(() -> answered() >= before + operations);
     }
 

@@ -47,6 +47,13 @@ public final class Porcupine implements AutoCloseable {
                 answer.get("answered").getAsLong(), answer.get("unknown").getAsLong());
     }
 
+    /** From now on the clients make at most so many operations a second. */
+    void pace(int rate) throws IOException {
+        JsonObject step = new JsonObject();
+        step.addProperty("rate", rate);
+        clients.perform(step);
+    }
+
     /** Ends the clients, and prints the counts after this label. */
     public JsonObject verdict(String label) throws IOException {
         JsonObject check = new JsonObject();
