@@ -7,9 +7,8 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.ThisRelease;
+import dev.quorate.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -22,10 +21,7 @@ record Haproxy(Process process, int port) implements AutoCloseable {
         Matcher example = Pattern.compile("(?s)```\n(defaults\n.*?)```")
                 .matcher(Files.readString(ThisRelease.CHECKOUT.resolve("docs/load-balancers.md")));
         assertThat(example.find()).isTrue();
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         String text = example.group(1)
                 .replace("bind :7400", "bind 127.0.0.1:" + port)
                 .replace("abns@quorate", "abns@quorate-" + port);

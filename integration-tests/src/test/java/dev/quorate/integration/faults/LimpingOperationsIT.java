@@ -14,6 +14,7 @@ import dev.quorate.proto.admin.v1.LimpCause;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -29,18 +30,17 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators, load balancers and plain gRPC clients see of a node whose disk stalls. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class LimpingOperationsIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(250);
     private static final String MONITORED = "metrics: {listen: '127.0.0.1:0'}\n";
     private static final String READS = "client_get_seconds_count";
     private static final String REDIRECTED = "client_connections_redirected_total";
@@ -58,11 +58,12 @@ final class LimpingOperationsIT {
 
     @Test
     void aNodeWithSeveralLoopsNamesItsStalledDiskEverywhere() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 491).withSettings(MONITORED))) {
+        try (Cluster cluster = Cluster.start(
+                folder, ClusterPlan.of(3, 491).withSettings(MONITORED).inThisJvmExcept(1))) {
             ClusterNode stalled = cluster.node(1);
             stall(cluster, stalled);
 
-            await().atMost(SOON).untilAsserted(() -> {
+            await().pollInterval(POLL).untilAsserted(() -> {
                 Ended status = cluster.operator().kvctl(stalled.clientAddress(), "cluster", "status", "--wide");
                 assertThat(status.exitCode()).as("%s", status).isZero();
                 assertThat(status.out())
@@ -82,7 +83,7 @@ final class LimpingOperationsIT {
             assertThat(check(stalled, "/readyz")).isEqualTo(200);
 
             stalled.heal();
-            await().atMost(SOON).untilAsserted(() -> {
+            await().pollInterval(POLL).untilAsserted(() -> {
                 assertThat(check(stalled, "/fitz")).isEqualTo(200);
                 assertThat(stalled.metric("limping{cause=\"disk\"}")).isZero();
                 assertThat(stalled.logText()).contains("this node has stopped limping");
@@ -92,14 +93,15 @@ final class LimpingOperationsIT {
 
     @Test
     void aPlainClientWithoutAnotherNodeLosesNoCall() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 492))) {
+        try (Cluster cluster =
+                Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 492).inThisJvmExcept(1))) {
             ClusterNode stalled = cluster.node(1);
             ManagedChannel channel = connect(stalled.clientPort());
             stall(cluster, stalled);
             double before = stalled.metric(REDIRECTED);
             long beganNanos = System.nanoTime();
 
-            await().atMost(SOON).pollInterval(Duration.ofMillis(1)).until(() -> {
+            await().pollInterval(Duration.ofMillis(50)).until(() -> {
                 read(channel);
                 return stalled.metric(REDIRECTED) >= before + 3;
             });
@@ -110,17 +112,26 @@ final class LimpingOperationsIT {
         }
     }
 
+    /** The manual's file uses a socket without a path, which only Linux has. */
     @Test
+    @EnabledOnOs(OS.LINUX)
     void theHaproxyOfTheManualMovesAPlainClientToAnotherNode() throws Exception {
         try (Cluster cluster = Cluster.start(
-                        folder, ClusterPlan.plaintextAtLevelOne(3, 493).withSettings(MONITORED));
+                        folder,
+                        ClusterPlan.plaintextAtLevelOne(3, 493)
+                                .withSettings(MONITORED)
+                                .inThisJvmExcept(1));
                 Haproxy haproxy = Haproxy.before(cluster, folder)) {
-            ManagedChannel channel = connect(haproxy.port());
-            await().atMost(SOON).ignoreExceptions().untilAsserted(() -> read(channel));
-            ClusterNode stalled = nodeBehind(channel, cluster);
+            ClusterNode stalled = cluster.node(1);
+            ManagedChannel channel = await("a connection that leads to n1")
+                    .pollInterval(POLL)
+                    .ignoreExceptions()
+                    .until(
+                            () -> connect(haproxy.port()),
+                            opened -> nodeBehind(opened, cluster).equals(stalled));
             stall(cluster, stalled);
 
-            await().atMost(SOON).until(() -> !nodeBehind(channel, cluster).equals(stalled));
+            await().pollInterval(POLL).until(() -> !nodeBehind(channel, cluster).equals(stalled));
             stalled.heal();
         }
     }
@@ -130,7 +141,7 @@ final class LimpingOperationsIT {
         node.disturb(DiskFault.STALLED);
         try (QuorateClient client = cluster.clientWithDefaults()) {
             // On a busy machine a put may time out.
-            await().atMost(SOON).ignoreExceptions().until(() -> {
+            await().ignoreExceptions().until(() -> {
                 client.bucket("default").put("waits", new byte[] {1});
                 return node.status().getFitness().getLimp().getCause() == LimpCause.LIMP_CAUSE_DISK;
             });
@@ -151,7 +162,10 @@ final class LimpingOperationsIT {
                 .setKey(ByteString.copyFromUtf8("absent"))
                 .build();
         for (int calls = 0; calls < 50; calls++) {
-            assertThat(KvServiceGrpc.newBlockingStub(channel).get(get).getSiblingsList())
+            assertThat(KvServiceGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(Patience.LIMIT)
+                            .get(get)
+                            .getSiblingsList())
                     .isEmpty();
         }
     }

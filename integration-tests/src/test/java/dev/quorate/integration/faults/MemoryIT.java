@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -28,16 +29,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,8 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients that ask for far more data than fits into the memory of the nodes, 160 MiB each. {@code kvctl bench memory} does the same for any duration.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Alone
 final class MemoryIT {
     private static final int SIBLINGS = 32;
     private static final int SIBLING_BYTES = 10_000;
@@ -54,7 +51,8 @@ final class MemoryIT {
     private static final int IDLE_CLIENTS = 3;
     private static final int GETS_OF_IDLE = 500;
     private static final int WINDOW_BYTES = 64 << 10;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private static final GetRequest LARGE = get("large");
     private static final GetRequest SMALL = get("small");
@@ -77,7 +75,8 @@ final class MemoryIT {
             for (int i = 0; i < SIBLINGS; i++) {
                 put(kv, LARGE, SIBLING_BYTES, context);
             }
-            assertThat(kv.get(LARGE).getSiblingsCount()).isEqualTo(SIBLINGS);
+            assertThat(kv.withDeadlineAfter(Patience.LIMIT).get(LARGE).getSiblingsCount())
+                    .isEqualTo(SIBLINGS);
         } finally {
             channel.shutdownNow();
         }
@@ -102,7 +101,7 @@ final class MemoryIT {
         AtomicInteger left = new AtomicInteger(3 * IN_FLIGHT);
         AtomicInteger underWay = new AtomicInteger(IN_FLIGHT);
         AtomicInteger answered = new AtomicInteger();
-        Set<Status.Code> failures = ConcurrentHashMap.newKeySet();
+        Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
             new Repeated(greedy, left, underWay, answered, failures).ask();
         }
@@ -113,9 +112,9 @@ final class MemoryIT {
         } while (underWay.get() > 0);
         assertThat(small).isGreaterThan(1);
         assertThat(answered.get()).isPositive();
-        assertThat(failures).isSubsetOf(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(failures).allMatch(failure -> isRefusal(failure) || Starvation.explains(failure));
         assertThat(cluster.nodes()).allMatch(ClusterNode::alive);
-        await().atMost(PATIENCE).until(() -> cluster.node(1).metric("admission_bytes") == 0);
+        await().pollInterval(POLL).until(() -> cluster.node(1).metric("admission_bytes") == 0);
     }
 
     @Test
@@ -133,12 +132,12 @@ final class MemoryIT {
                 askWithoutReading(idle, answered);
             }
         }
-        await().atMost(PATIENCE).until(() -> cluster.node(2).metric("admission_bytes") > SIBLINGS * SIBLING_BYTES);
+        await().pollInterval(POLL).until(() -> cluster.node(2).metric("admission_bytes") > SIBLINGS * SIBLING_BYTES);
         KvServiceGrpc.KvServiceBlockingStub other = KvServiceGrpc.newBlockingStub(open(2));
-        await().atMost(PATIENCE)
+        await().pollInterval(POLL)
                 .until(() -> strictly(other).getSiblingsCount() == 1
                         && cluster.node(2).metric("clients_disconnected_total") == before + IDLE_CLIENTS);
-        await().atMost(PATIENCE).until(() -> cluster.node(2).metric("admission_bytes") == 0);
+        await().pollInterval(POLL).until(() -> cluster.node(2).metric("admission_bytes") == 0);
         assertThat(strictly(other).getSiblingsCount()).isEqualTo(1);
         assertThat(cluster.nodes()).allMatch(ClusterNode::alive);
     }
@@ -171,7 +170,7 @@ final class MemoryIT {
             AtomicInteger left,
             AtomicInteger underWay,
             AtomicInteger answered,
-            Set<Status.Code> failures)
+            Queue<Throwable> failures)
             implements StreamObserver<GetResponse> {
         void ask() {
             kv.get(LARGE, this);
@@ -184,7 +183,7 @@ final class MemoryIT {
 
         @Override
         public void onError(Throwable failure) {
-            failures.add(Status.fromThrowable(failure).getCode());
+            failures.add(failure);
             onCompleted();
         }
 
@@ -206,7 +205,7 @@ final class MemoryIT {
     }
 
     private static GetResponse strictly(KvServiceGrpc.KvServiceBlockingStub kv) {
-        return kv.withDeadlineAfter(30, TimeUnit.SECONDS).get(SMALL);
+        return kv.withDeadlineAfter(Patience.LIMIT).get(SMALL);
     }
 
     private static ByteString put(
@@ -218,7 +217,7 @@ final class MemoryIT {
                 .build();
         // On a slow disk, the log refuses some writes for a moment.
         return await().ignoreExceptionsMatching(MemoryIT::isRefusal)
-                .until(() -> kv.put(put).getContext(), written -> true);
+                .until(() -> kv.withDeadlineAfter(Patience.LIMIT).put(put).getContext(), written -> true);
     }
 
     private static boolean isRefusal(Throwable thrown) {

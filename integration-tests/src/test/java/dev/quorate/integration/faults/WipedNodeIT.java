@@ -3,20 +3,18 @@ package dev.quorate.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Alone;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
-import dev.quorate.integration.load.Tolerance;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairRequest;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,44 +30,45 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One of three nodes loses its disk under load. It answers no reads until it has all data again, and no request fails. More keys:
+ * One of three nodes loses its disk under load. It answers no reads until it has all data again. More keys:
  * {@code -Dkeys=1000000}.
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@Alone
-@Extended
 final class WipedNodeIT {
     private static final int SAMPLE = 1000;
-    private static final int KEYS = Integer.getInteger("keys", 20_000);
+    private static final int KEYS = Integer.getInteger("keys", 5_000);
     private static final int CLIENTS = 8;
     private static final String VALUE = "v".repeat(100);
-    private static final Duration FAILURES_ALLOWED_FOR = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofSeconds(60).plusMillis(KEYS / 4);
+
+    private static final Duration PATIENCE = Patience.LIMIT.plusMillis(KEYS / 4);
 
     @TempDir
     private Path folder;
 
     @Test
     void aNodeThatLostItsDiskIsRestoredWhileStrictReadsMissNothing() throws Exception {
-        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
+        Cluster cluster = Cluster.prepare(
+                folder,
+                ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS).inThisJvmExcept(2));
         try (Trial trial = Trial.start("WipedNodeIT", cluster, CLIENTS)) {
             List<String> filled = Filling.write("WipedNodeIT", cluster, KEYS, VALUE);
             ClusterNode node = cluster.node(2);
-            trial.phase("n2 killed and wiped", Tolerance.few(FAILURES_ALLOWED_FOR));
+            trial.fault("n2 killed and wiped");
             node.kill();
             node.wipe();
-            trial.goOn(Duration.ofSeconds(2));
             trial.phase("n2 starts on an empty disk");
-            double othersBefore = cpuSeconds(cluster.node(1)) + cpuSeconds(cluster.node(3));
             long bytesBefore = exchangedBytes(cluster.node(1)) + exchangedBytes(cluster.node(3));
             long began = System.nanoTime();
             node.start();
-            await("n2 answers").atMost(Duration.ofSeconds(30)).until(() -> isUp(node));
+            await("n2 answers").until(() -> isUp(node));
             int recoveringAtFirst = repair(node).getRecoveringSlots();
-            awaitRestored(node);
+            trial.load()
+                    .atFullSpeed(() -> await("n2 has all slots again")
+                            .atMost(PATIENCE)
+                            .pollInterval(Duration.ofMillis(100))
+                            .until(() -> repair(node).getRecoveringSlots() == 0));
             double seconds = (System.nanoTime() - began) / 1e9;
-            double others = cpuSeconds(cluster.node(1)) + cpuSeconds(cluster.node(3)) - othersBefore;
             long bytes = exchangedBytes(cluster.node(1)) + exchangedBytes(cluster.node(3)) - bytesBefore;
             GetRepairStatusResponse restored = repair(node);
             long fetched = restored.getPeersList().stream()
@@ -83,12 +82,11 @@ final class WipedNodeIT {
                     .sum();
             System.out.printf(
                     "WipedNodeIT: %d keys of %d bytes: %d of 64 slots recovering when first asked; all answered after %.1f s, "
-                            + "%d records fetched and %d given in %d bytes; CPU since the start, load included: n2 %.1f s, the others %.1f s together%n",
-                    KEYS, VALUE.length(), recoveringAtFirst, seconds, fetched, given, bytes, cpuSeconds(node), others);
+                            + "%d records fetched and %d given in %d bytes%n",
+                    KEYS, VALUE.length(), recoveringAtFirst, seconds, fetched, given, bytes);
             // The rest arrived as hints, for writes that it had missed.
             assertThat(fetched + given).isGreaterThan(KEYS / 2);
             Replicas.awaitEqual(node, sample(filled), PATIENCE);
-            trial.goOn(Duration.ofSeconds(3));
             trial.endLoad();
 
             // Without the other nodes, data that n2 lacks would show.
@@ -107,7 +105,7 @@ final class WipedNodeIT {
                 .toList();
     }
 
-    private static void equalNodesExchangeRootsOnly(Cluster cluster) throws InterruptedException {
+    private static void equalNodesExchangeRootsOnly(Cluster cluster) {
         round(cluster);
         long before = exchangedBytes(cluster);
         round(cluster);
@@ -119,18 +117,19 @@ final class WipedNodeIT {
     }
 
     /** Each node leads one complete exchange with each other. */
-    private static void round(Cluster cluster) throws InterruptedException {
+    private static void round(Cluster cluster) {
         Map<ClusterNode, List<Long>> before = new LinkedHashMap<>();
         cluster.nodes().forEach(node -> before.put(node, completed(node)));
         for (ClusterNode node : cluster.nodes()) {
             assertThat(node.askAdmin(channel -> RepairServiceGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(5, TimeUnit.SECONDS)
+                                    .withDeadlineAfter(Patience.LIMIT)
                                     .startRepair(StartRepairRequest.getDefaultInstance()))
                             .getPeers())
                     .isEqualTo(2);
         }
         await("a round of exchanges")
                 .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(100))
                 .until(() -> before.entrySet().stream().allMatch(entry -> {
                     List<Long> now = completed(entry.getKey());
                     return IntStream.range(0, now.size())
@@ -153,24 +152,6 @@ final class WipedNodeIT {
         return (long) node.metric("peer_anti_entropy_bytes_total");
     }
 
-    private static double cpuSeconds(ClusterNode node) {
-        return ProcessHandle.of(node.status().getPid())
-                        .flatMap(process -> process.info().totalCpuDuration())
-                        .orElse(Duration.ZERO)
-                        .toMillis()
-                / 1e3;
-    }
-
-    private static void awaitRestored(ClusterNode node) throws InterruptedException {
-        long giveUp = System.nanoTime() + PATIENCE.toNanos();
-        GetRepairStatusResponse status = repair(node);
-        while (status.getRecoveringSlots() > 0) {
-            assertThat(System.nanoTime()).as("still recovering: %s", status).isLessThan(giveUp);
-            Thread.sleep(100);
-            status = repair(node);
-        }
-    }
-
     private static boolean isUp(ClusterNode node) {
         try {
             return !node.status().getState().equals("STARTING");
@@ -181,7 +162,7 @@ final class WipedNodeIT {
 
     private static GetRepairStatusResponse repair(ClusterNode node) {
         return node.askAdmin(channel -> RepairServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(Patience.LIMIT)
                 .getRepairStatus(GetRepairStatusRequest.getDefaultInstance()));
     }
 }

@@ -34,7 +34,7 @@ final class AutoscaleIT {
     private static final String FULL = "autoscale.full";
     private static final int SLOTS = Integer.getInteger("autoscale.slots", 1024);
     private static final Duration PERIOD = Duration.ofMinutes(Long.getLong("autoscale.minutes", 40));
-    private static final Duration SOON = Duration.ofMinutes(4);
+    private static final Duration POLL = Duration.ofMillis(500);
 
     @TempDir
     private Path folder;
@@ -45,13 +45,13 @@ final class AutoscaleIT {
             cluster.up(
                     "--secure --autoscale --most 4 --join-after 1s --leave-after 2s --at-least 4 --for 1h --interval 500ms");
             cluster.succeeds("put hello world");
-            cluster.awaitOwners(4, SOON);
+            cluster.awaitOwners(4);
             assertThat(cluster.kvctl("dev status").err()).contains("the autoscaler runs as process");
             ProcessIdentity added =
                     Objects.requireNonNull(cluster.machines().get(3).process());
 
             cluster.succeeds("autoscale set --at-least 0");
-            await().atMost(SOON).until(() -> cluster.log().contains("does release n4: n4 has left"));
+            await().pollInterval(POLL).until(() -> cluster.log().contains("does release n4: n4 has left"));
             assertThat(added.alive()).isFalse();
             assertThat(folder.resolve("dev/n4")).doesNotExist();
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)).containsExactly("n1", "n2", "n3");
@@ -121,7 +121,7 @@ final class AutoscaleIT {
                 "case $PWD in */n4) (until grep -q 'this node is n4' kvnode.log; do sleep 0.05; done; kill -9 $$) & esac";
         try (ScaledFolder cluster = new ScaledFolder(folder, SLOTS, endsOnceAdmitted)) {
             cluster.up("--autoscale --most 6 --join-after 20s --at-least 6 --for 1h");
-            System.out.println("n5 and n6 have their share after " + cluster.awaitOwners(5, SOON));
+            System.out.println("n5 and n6 have their share after " + cluster.awaitOwners(5));
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_JOINING)).containsExactly("n4");
             assertThat(cluster.log()).contains("does commit join n5, join n6").doesNotContain("join n4");
         }
@@ -134,11 +134,11 @@ final class AutoscaleIT {
                 + " touch ../../waits; until [ -e ../../taken ]; do sleep 0.05; done; esac";
         try (ScaledFolder cluster = new ScaledFolder(folder, 8, failsOnceThenWaits)) {
             cluster.up("--autoscale --most 4 --join-after 1s --at-least 4 --for 1h --interval 1s");
-            await().atMost(SOON).until(() -> Files.exists(folder.resolve("waits")));
+            await().pollInterval(POLL).until(() -> Files.exists(folder.resolve("waits")));
             int port = cluster.machines().get(3).peerPort();
             try (java.net.ServerSocket taken = new java.net.ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 Files.createFile(folder.resolve("taken"));
-                cluster.awaitOwners(4, SOON);
+                cluster.awaitOwners(4);
                 assertThat(cluster.machines().get(3).peerPort()).isNotEqualTo(taken.getLocalPort());
             }
             assertThat(cluster.log()).contains("no luck", "does release n4: its node ended before it joined");
@@ -153,20 +153,20 @@ final class AutoscaleIT {
             cluster.up("--nodes 4 --autoscale --least 4 --most 6 --join-after 8s --leave-after 2s --interval 1s");
             cluster.succeeds("dev kill 2");
             Instant killed = Instant.now();
-            await().atMost(SOON)
+            await().pollInterval(POLL)
                     .until(() -> cluster.ring().getMembers(1).getVerdict() == MemberVerdict.MEMBER_VERDICT_DOWN);
             cluster.succeeds("autoscale set --least 3");
             await().during(Duration.ofSeconds(15))
-                    .atMost(SOON)
+                    .pollInterval(POLL)
                     .until(() -> !cluster.log().contains(" does "));
             System.out.print(cluster.succeeds("autoscale status"));
 
             cluster.succeeds("autoscale set --at-least 5 --for 1h");
-            await().atMost(SOON).until(() -> cluster.machines().size() == 5);
+            await().pollInterval(POLL).until(() -> cluster.machines().size() == 5);
             assertThat(Duration.between(killed, Instant.now()))
                     .as("five times join-after")
                     .isGreaterThan(Duration.ofSeconds(38));
-            await().atMost(SOON)
+            await().pollInterval(POLL)
                     .until(() -> cluster.ring().getMembersList().stream()
                             .anyMatch(member -> member.getId().equals("n5") && member.getSlots() > 0));
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)).hasSize(5);
@@ -182,11 +182,10 @@ final class AutoscaleIT {
             // One replica, so that a single node does the work of the key.
             cluster.succeeds("bucket create single --n 1 --r 1 --w 1");
             try (PacedLoad load = new PacedLoad(cluster.seeds(), "single", time -> 200, true)) {
-                await().atMost(SOON)
-                        .pollInterval(Duration.ofSeconds(5))
+                await().pollInterval(Duration.ofSeconds(5))
                         .until(() -> cluster.succeeds("autoscale status").contains("will not help"));
                 await().during(Duration.ofSeconds(70))
-                        .atMost(SOON)
+                        .pollInterval(POLL)
                         .until(() -> cluster.machines().size() == 4);
                 String status = cluster.succeeds("autoscale status");
                 System.out.print(status);
@@ -202,11 +201,11 @@ final class AutoscaleIT {
         try (ScaledFolder cluster = new ScaledFolder(folder, 16, "")) {
             cluster.up("--secure");
             cluster.succeeds("autoscale set --most 6 --join-after 1s --at-least 5 --for 1h");
-            await().atMost(SOON)
+            await().pollInterval(POLL)
                     .untilAsserted(() -> assertThat(cluster.succeeds("autoscale run --machines local --once"))
                             .contains("would ask for 5 machines in rack1: 5 nodes are wanted, and there are 3"));
             assertThat(cluster.machines()).hasSize(3);
-            await().atMost(SOON)
+            await().pollInterval(POLL)
                     .untilAsserted(() -> assertThat(cluster.explanations()).hasSize(1));
             System.out.println(cluster.explanations());
 
@@ -215,7 +214,7 @@ final class AutoscaleIT {
             cluster.script("machines", "if [ $1 = list ]; then echo '[]'; else echo \"$@\" >>\"$0.calls\"; fi");
             String run =
                     "autoscale run --machines command --program machines --once --ca dev/ca.crt -e " + cluster.seeds();
-            await().atMost(SOON)
+            await().pollInterval(POLL)
                     .until(() -> cluster.kvctl(run + " --token-file token").exitCode() == 0);
             assertThat(cluster.kvctl(run + " --act --token-file dev/token").out())
                     .contains("fails cannot look");

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.certificates.Authority;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.process.InProcessKvctl;
-import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.security.Stranger;
 import dev.quorate.proto.peer.v1.FoundRequest;
@@ -16,6 +14,7 @@ import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc.MembershipServiceBlockingStub;
+import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
@@ -50,9 +49,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The one way into a cluster: the same words on every machine, and {@code cluster init} once. Only Linux has all of 127.0.0.0/8 on loopback. */
 @EnabledOnOs(OS.LINUX)
-@Extended
 class FoundingIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final String PATIENT = Patience.LIMIT.toSeconds() + "s";
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
 
     @TempDir
     Path folder;
@@ -75,13 +77,14 @@ class FoundingIT {
         return nodes;
     }
 
-    private Ended kvctl(SeededNode node, String words) throws Exception {
-        List<String> command = new ArrayList<>(Programs.kvctl());
-        command.addAll(List.of(("-e " + node.host + " " + words).split(" ")));
-        return Programs.run(command, Map.of("XDG_CACHE_HOME", folder.toString()), folder, PATIENCE);
+    private Ended kvctl(SeededNode node, String words) {
+        return InProcessKvctl.run(
+                folder,
+                Map.of("XDG_CACHE_HOME", folder.toString(), "KVCTL_TIMEOUT", PATIENT),
+                ("-e " + node.host + " " + words).split(" "));
     }
 
-    private String succeeds(SeededNode node, String words) throws Exception {
+    private String succeeds(SeededNode node, String words) {
         Ended ended = kvctl(node, words);
         assertThat(ended.exitCode()).as("%s\n%s", ended, node.log()).isZero();
         return ended.out();
@@ -114,9 +117,10 @@ class FoundingIT {
                 .contains("Founding a cluster needs the certificate");
         Files.move(hidden, Path.of(ca));
 
-        FutureTask<Ended> other = new FutureTask<>(() -> kvctl(second, "cluster init --slots 16 --nodes 3 --wait 10s"));
+        FutureTask<Ended> other =
+                new FutureTask<>(() -> kvctl(second, "cluster init --slots 16 --nodes 3 --wait " + PATIENT));
         new Thread(other).start();
-        List<Ended> both = List.of(kvctl(first, "cluster init --slots 16 --nodes 3 --wait 10s"), other.get());
+        List<Ended> both = List.of(kvctl(first, "cluster init --slots 16 --nodes 3 --wait " + PATIENT), other.get());
 
         assertThat(both)
                 .filteredOn(init -> init.exitCode() == 0)
@@ -143,12 +147,12 @@ class FoundingIT {
         Path formerDisk = Files.move(second.data(), folder.resolve("former"));
         second.start(withMonitoring(second), words);
         assertThat(second.awaitReady()).isEqualTo("n2");
-        await().atMost(PATIENCE)
+        await().pollInterval(POLL)
                 .untilAsserted(() ->
                         assertThat(succeeds(second, "--ca ca.pem get k --r 3")).startsWith("v"));
         awaitVoting(second);
         third.kill();
-        succeeds(first, "--ca ca.pem --timeout 20s bucket create carts");
+        succeeds(first, "--ca ca.pem bucket create carts");
 
         second.kill();
         second.start(Map.of(), words[0], words[1], words[2], words[3], "--dir", formerDisk.toString());
@@ -160,12 +164,12 @@ class FoundingIT {
         assertThat(plain.openPorts()).containsExactlyInAnyOrder(7400, 7401, 7402);
         assertThat(monitored.openPorts()).containsExactlyInAnyOrder(7400, 7401, 7402, 7403);
         new Stranger(plain.host, Authority.read(folder.resolve("ca.pem"))).assertIsRefusedEverything(plain.openPorts());
-        await().atMost(PATIENCE).until(() -> monitoring(monitored, "/readyz").equals("ok\n"));
+        await().pollInterval(POLL).until(() -> monitoring(monitored, "/readyz").equals("ok\n"));
     }
 
     private void noSecretIsShown(SeededNode monitored, List<SeededNode> nodes) throws Exception {
         Map<String, String> admin =
-                Map.of("KVCTL_ENDPOINTS", monitored.host, "KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", "20s");
+                Map.of("KVCTL_ENDPOINTS", monitored.host, "KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", PATIENT);
         String token = InProcessKvctl.run(folder, admin, "user add shop --write default/eu-".split(" "))
                 .out()
                 .strip();
@@ -202,18 +206,14 @@ class FoundingIT {
     /** A new disk may serve reads before it has recalled its votes, for which it needs both other voters. */
     private static void awaitVoting(SeededNode node) {
         await(node.host + " votes")
-                .atMost(PATIENCE)
+                .pollInterval(POLL)
                 .until(() -> monitoring(node, "/metrics").contains("quorate_ring_abstaining 0"));
     }
 
     private static String monitoring(SeededNode node, String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.host + ":7403" + path))
                 .build();
-        return HttpClient.newBuilder()
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .build()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
     @Test
@@ -233,13 +233,13 @@ class FoundingIT {
 
         succeeds(seed, "cluster leave n2");
         succeeds(seed, "cluster commit --wait");
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(seed.log()).contains("LEFT"));
+        await().pollInterval(POLL).untilAsserted(() -> assertThat(seed.log()).contains("LEFT"));
         leaver.kill();
         leaver.start(token, "--seeds", seed.host);
         assertThat(leaver.awaitReady()).isEqualTo("n3");
         assertThat(leaver.data().resolve("left-n2/lmdb")).exists();
         succeeds(seed, "cluster commit --wait");
-        await().atMost(PATIENCE).until(() -> Files.notExists(leaver.data().resolve("left-n2")));
+        await().pollInterval(POLL).until(() -> Files.notExists(leaver.data().resolve("left-n2")));
 
         // As an editor of Windows saves it.
         String family = succeeds(seed, "cluster family").replace("\n", "\r\n");
@@ -247,7 +247,7 @@ class FoundingIT {
         succeeds(west, "cluster init --like east.family --name west");
         succeeds(west, "link add east --at " + seed.host);
         succeeds(seed, "link add west --at " + west.host);
-        await().atMost(PATIENCE)
+        await().pollInterval(POLL)
                 .untilAsserted(
                         () -> assertThat(succeeds(west, "get k --bucket carts")).startsWith("v"));
     }

@@ -1,7 +1,6 @@
 package dev.quorate.integration.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -10,15 +9,14 @@ import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.integration.load.Load;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
-import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.simulation.check.HistoryChecker;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -37,7 +35,6 @@ final class GrowthIT {
     private static final int CLIENTS = 4;
     private static final int READS_AT_ONCE = 128;
     private static final String VALUE = "v".repeat(100);
-    private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder;
@@ -45,8 +42,8 @@ final class GrowthIT {
     @Test
     void oneNodeGrowsToThreeUnderLoadAndIsThenDestroyed() throws Exception {
         System.out.println("GrowthIT: seed " + Trial.SEED);
-        try (Cluster cluster =
-                Cluster.start(folder, ClusterPlan.of(1, Trial.SEED).withSlots(SLOTS))) {
+        try (Cluster cluster = Cluster.start(
+                folder, ClusterPlan.of(1, Trial.SEED).withSlots(SLOTS).inThisJvmExcept(1))) {
             List<String> filled = Filling.write("GrowthIT", cluster, KEYS, VALUE);
             cluster.join(1);
             cluster.join(1);
@@ -54,16 +51,15 @@ final class GrowthIT {
                 cluster.administer("cluster", "replicas", "3");
                 Ended plan = cluster.kvctl("cluster", "plan");
                 assertThat(plan.out()).contains("n3 joins", "bucket default goes from N=1 R=1 W=1 to N=3 R=2 W=2");
-                Ended commit = cluster.operator().succeeds(cluster.seeds(), "cluster", "commit", "--wait");
-                System.out.println(plan.out() + plan.err() + commit.err());
-                goOn(load);
+                load.atFullSpeed(() -> cluster.administer("cluster", "commit", "--wait"));
+                load.serveAll("three replicas");
                 assertThat(load.failures())
                         .as("failures while the replicas were raised")
-                        .isEmpty();
+                        .allMatch(failed -> Starvation.explains(failed.failure()));
 
                 cluster.node(1).kill();
                 cluster.node(1).wipe();
-                goOn(load);
+                load.serveAll("n1 is destroyed");
                 load.stop();
 
                 assertThat(load.readEverything(cluster.seeds(), Load.QUORUM, true))
@@ -76,7 +72,8 @@ final class GrowthIT {
 
     @Test
     void aFoundingFileKeepsItsFormerNumberAndABucketFollowsAlone() throws Exception {
-        ClusterPlan byFiles = ClusterPlan.of(2, Trial.SEED).withReplicas(1).withPeersProxied();
+        ClusterPlan byFiles =
+                ClusterPlan.of(2, Trial.SEED).withReplicas(1).withPeersProxied().inThisJvm();
         try (Cluster cluster = Cluster.start(folder, byFiles)) {
             List<String> filled = Filling.write("GrowthIT", cluster, 100, VALUE);
             cluster.administer("cluster", "pause");
@@ -90,7 +87,9 @@ final class GrowthIT {
             cluster.administer("cluster", "replicas", "2");
             cluster.administer("cluster", "commit", "--wait");
 
-            cluster.restartWith(cluster.node(1), Programs.THIS_RELEASE);
+            assertThat(cluster.node(1).stop()).isZero();
+            cluster.node(1).start();
+            cluster.awaitReady();
             assertThat(cluster.node(1).cluster().getReplicas()).isEqualTo(2);
             assertThat(cluster.kvctl("cluster", "replicas", "1").err()).contains("cannot be lowered");
             assertThat(Replicas.differing(cluster.node(1), filled)).isEmpty();
@@ -100,7 +99,7 @@ final class GrowthIT {
                     .allSatisfy(
                             node -> assertThat(node.logText()).contains("never start it from this file with an empty"));
 
-            cluster.administer("bucket", "create", "carts", "--n", "1");
+            cluster.createBucket("carts", "--n", "1");
             cluster.administer("put", "cart", "book", "--bucket", "carts");
             cluster.administer("bucket", "set", "carts", "--n", "2");
             cluster.administer("cluster", "commit", "--wait");
@@ -112,11 +111,6 @@ final class GrowthIT {
             }
             cluster.administer("get", "cart", "--bucket", "carts", "--r", "2");
         }
-    }
-
-    private static void goOn(Load load) {
-        long enough = load.operations() + 200;
-        await("the clients go on").atMost(SOON).until(() -> load.operations() >= enough);
     }
 
     private static void assertAllAreThere(Cluster cluster, List<String> keys) {

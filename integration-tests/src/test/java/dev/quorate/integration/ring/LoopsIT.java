@@ -9,13 +9,14 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
+import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Outcome;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +79,7 @@ final class LoopsIT {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 int before = acknowledged.size();
                 IntStream.range(0, 64).forEach(user -> write(bucket, node));
-                await().atMost(Duration.ofMinutes(2))
-                        .pollInterval(Duration.ofMillis(10))
-                        .until(() -> next.get() > enough && acknowledged.size() > before + BEFORE_THE_KILL / 2);
+                await().until(() -> next.get() > enough && acknowledged.size() > before + BEFORE_THE_KILL / 2);
                 node.kill();
             }
         }
@@ -109,18 +108,29 @@ final class LoopsIT {
 
     @Test
     void theSdkReachesTheLoopOfEachKey() throws Exception {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
+        try (Cluster cluster = Cluster.start(
+                folder,
+                ClusterPlan.plaintextAtLevelOne(1, Trial.SEED)
+                        .withSettings("loops: 4\n")
+                        .inThisJvm())) {
             ClusterNode node = cluster.node(1);
-            start(cluster, 4);
             try (QuorateClient client = cluster.client()) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
-                await().atMost(Duration.ofMinutes(1)).until(() -> {
+                await().until(() -> {
                     double passed = node.metric("operations_passed_total");
                     bucket.multiPut(VALUES).values().forEach(Outcome::orElseThrow);
                     return node.metric("operations_passed_total") == passed;
                 });
             }
-            assertThat(Programs.kvctl("cluster", "status", "-e", node.clientAddress())
+            assertThat(InProcessKvctl.run(
+                                    folder,
+                                    Map.of(),
+                                    "--timeout",
+                                    Patience.LIMIT.toSeconds() + "s",
+                                    "cluster",
+                                    "status",
+                                    "-e",
+                                    node.clientAddress())
                             .out())
                     .containsPattern("\\d+% of 4");
         }

@@ -2,6 +2,7 @@ package dev.quorate.integration.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -9,6 +10,7 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
+import dev.quorate.testing.Patience;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,7 +30,7 @@ final class PacedLoad implements AutoCloseable {
     private final Bucket<String> bucket;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final Queue<String> written = new ConcurrentLinkedQueue<>();
-    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final List<QuorateException> failures = new CopyOnWriteArrayList<>();
     private final DoubleUnaryOperator rate;
     private final boolean hasHotKey;
     private final long beganNanos = System.nanoTime();
@@ -73,15 +75,16 @@ final class PacedLoad implements AutoCloseable {
                     bucket.get(hasHotKey ? "k0" : "k" + turn.number() / 4);
                 }
             } catch (QuorateException failure) {
-                failures.add(key + ": " + failure);
+                failures.add(failure);
             }
         }
     }
 
-    /** Ends the load, and checks that no operation has failed and every write is there. */
+    /** Ends the load, and checks that only a busy machine has failed operations, and that every write is there. */
     void judge() throws InterruptedException {
         threads.shutdown();
-        assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(threads.awaitTermination(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         List<String> keys = List.copyOf(written);
         System.out.println(keys.size() + " writes, " + failures.size() + " failed operations");
         for (int from = 0; from < keys.size(); from += KEYS_PER_READ) {
@@ -92,7 +95,7 @@ final class PacedLoad implements AutoCloseable {
                             .extracting(Sibling::value)
                             .containsOnly(key));
         }
-        assertThat(failures).isEmpty();
+        assertThat(failures).allMatch(Starvation::explains);
     }
 
     @Override

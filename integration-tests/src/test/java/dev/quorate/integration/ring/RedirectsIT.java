@@ -16,6 +16,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.testing.Patience;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -32,14 +33,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** How a node with a stalled disk treats each kind of client that speaks gRPC to it directly. */
 @ExtendWith(NodeLogs.class)
 final class RedirectsIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    /** The deadline of operations on a stream. */
+    private static final String PATIENT = "replication: {timeout: 30s}\n";
 
     @TempDir
     private Path folder;
 
     @Test
     void onlyLastingStreamsThatIgnoreSharesAreSentAway() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED))) {
+        try (Cluster cluster = Cluster.start(
+                folder,
+                ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
+                        .withSettings(PATIENT)
+                        .inThisJvmExcept(2))) {
             ClusterNode stalled = cluster.node(2);
             ManagedChannel channel = Grpc.newChannelBuilder(
                             stalled.clientAddress(), InsecureChannelCredentials.create())
@@ -50,24 +56,25 @@ final class RedirectsIT {
                 routing.put(Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER), "share");
                 var routed = kv.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(routing))
                         .pipeline();
-                await("the ramp is announced unasked").atMost(SOON).until(() -> shareIn(next(routed)) > 0);
+                await("the ramp is announced unasked").until(() -> shareIn(next(routed)) > 0);
 
                 stalled.disturb(DiskFault.STALLED);
                 kv.put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))
                         .build());
-                await("the limp is announced unasked").atMost(SOON).until(() -> shareIn(next(routed)) == 0);
+                await("the limp is announced unasked").until(() -> shareIn(next(routed)) == 0);
 
                 var plain = kv.pipeline();
                 // On a busy machine, both peers may limp for a moment too, and then nobody is sent away.
-                await("a key is refused once").atMost(SOON).untilAsserted(() -> {
+                await("a key is refused once").untilAsserted(() -> {
                     String key = "key" + System.nanoTime();
                     assertThat(get(plain, key)).isEqualTo("NODE_DRAINING");
                     assertThat(get(plain, key)).isEqualTo("OK");
                 });
                 double redirects = stalled.metric("client_redirects_total");
                 assertThat(get(routed, "a")).isEqualTo("OK");
-                assertThat(get(kv.withDeadlineAfter(SOON).pipeline(), "b")).isEqualTo("OK");
+                assertThat(get(kv.withDeadlineAfter(Duration.ofMinutes(1)).pipeline(), "b"))
+                        .isEqualTo("OK");
                 assertThat(kv.get(request("k")).getSiblingsCount()).isEqualTo(1);
                 assertThat(stalled.metric("client_redirects_total")).isEqualTo(redirects);
             } finally {
@@ -103,6 +110,6 @@ final class RedirectsIT {
 
     private static PipelineResponse next(BlockingClientCall<PipelineRequest, PipelineResponse> stream)
             throws Exception {
-        return stream.read(SOON.toSeconds(), TimeUnit.SECONDS);
+        return stream.read(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 }

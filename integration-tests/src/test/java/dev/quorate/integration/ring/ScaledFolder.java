@@ -16,6 +16,7 @@ import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,13 @@ final class ScaledFolder implements AutoCloseable {
     /** @param beforeStart a line of shell that runs in the folder of each node before it starts */
     ScaledFolder(Path folder, int slots, String beforeStart) throws IOException {
         this.folder = folder;
-        this.environment = Map.of("KVCTL_HOME", folder.toString(), "KVCTL_DEV_DIR", "dev", "KVCTL_TIMEOUT", "20s");
+        this.environment = Map.of(
+                "KVCTL_HOME",
+                folder.toString(),
+                "KVCTL_DEV_DIR",
+                "dev",
+                "KVCTL_TIMEOUT",
+                Patience.LIMIT.toSeconds() + "s");
         String kvnode = Programs.kvnode().stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
@@ -104,7 +111,7 @@ final class ScaledFolder implements AutoCloseable {
 
     GetClusterResponse ring() {
         List<Endpoint> endpoints = Endpoint.of(cluster(), cluster().read().orElseThrow(), machines());
-        try (AdminConnection admin = AdminConnection.of(endpoints, Duration.ofSeconds(20))) {
+        try (AdminConnection admin = AdminConnection.of(endpoints, Patience.LIMIT)) {
             return ClusterChanges.cluster(admin);
         }
     }
@@ -113,7 +120,7 @@ final class ScaledFolder implements AutoCloseable {
     Set<List<String>> explanations() {
         Set<List<String>> answers = new HashSet<>();
         List<Endpoint> endpoints = Endpoint.of(cluster(), cluster().read().orElseThrow(), machines());
-        try (AdminConnection admin = AdminConnection.of(endpoints, Duration.ofSeconds(20))) {
+        try (AdminConnection admin = AdminConnection.of(endpoints, Patience.LIMIT)) {
             assertThat(admin.askAll(Stubs::getAutoscale, (node, answer) -> answers.add(answer.getExplanationList())))
                     .isEmpty();
         }
@@ -128,10 +135,9 @@ final class ScaledFolder implements AutoCloseable {
     }
 
     /** Waits until so many nodes own their share, and returns how long that took. */
-    Duration awaitOwners(int nodes, Duration patience) {
+    Duration awaitOwners(int nodes) {
         long beganNanos = System.nanoTime();
         await(nodes + " owners")
-                .atMost(patience)
                 .pollInterval(Duration.ofMillis(500))
                 .ignoreException(CommandFailure.class)
                 .until(() -> {

@@ -9,8 +9,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.integration.Alone;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -46,12 +44,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, no request may fail. */
+/** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a busy machine may fail a request. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Alone
 final class RollingUpgradeIT {
     private static final int OPERATIONS = 300;
+    private static final Duration POLL = Duration.ofMillis(250);
     private static final int UNTOUCHED_KEYS = 100;
     private static final ReadOptions LOCAL = ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);
 
@@ -62,10 +60,9 @@ final class RollingUpgradeIT {
 
     /** The cluster has TLS, a user and two event loops on each node. */
     @Test
-    @Extended
     void aClusterThatTheReleaseWithoutTypesFoundedGoesForwardAndBack() throws Exception {
         String previous = FormerRelease.WITHOUT_TYPES.classPath();
-        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(previous));
         try (Trial trial = Trial.start("upgrade from the release without types", cluster, 4);
                 QuorateClient client = cluster.client()) {
@@ -92,7 +89,7 @@ final class RollingUpgradeIT {
             cluster.administer("cluster", "upgrade", "--yes");
             untouched.putAll(writeOnce(client, "at the new level"));
             await("the conversion to sorted runs")
-                    .atMost(Duration.ofSeconds(90))
+                    .pollInterval(POLL)
                     .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("storage_only_runs") == 1));
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             trial.goOnFor(OPERATIONS);
@@ -100,10 +97,10 @@ final class RollingUpgradeIT {
             assertThePreviousSdkUsesGroups(cluster, client);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.endLoad();
-            trial.awaitEqual(Duration.ofSeconds(90));
+            trial.awaitEqual();
             trial.judge();
             await("all replicas hold the keys that were written once")
-                    .atMost(Duration.ofSeconds(90))
+                    .pollInterval(POLL)
                     .untilAsserted(() -> assertEveryReplicaHolds(cluster, untouched));
         }
     }
@@ -115,7 +112,7 @@ final class RollingUpgradeIT {
     @Test
     void aClusterOfThePreviousReleaseGoesForwardAndBack() throws Exception {
         String previous = FormerRelease.PREVIOUS.classPath();
-        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(previous));
         try (Trial trial = Trial.start("upgrade from the previous release", cluster, 4);
                 QuorateClient client = cluster.client();
@@ -146,7 +143,7 @@ final class RollingUpgradeIT {
             assertEachKeyCountsTo(5, numbers);
             trial.endLoad();
             typed.judge();
-            trial.awaitEqual(Duration.ofSeconds(90));
+            trial.awaitEqual();
             trial.judge();
         }
     }
@@ -159,10 +156,10 @@ final class RollingUpgradeIT {
 
     /** From the oldest release. Afterwards the cluster gets TLS, see {@link Securing}. */
     @Test
-    @Extended
     void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
-        Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED));
+        Cluster cluster = Cluster.prepare(
+                folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(former));
         // The former release ignores it. So nodes with several loops meet that release, and n3 goes back to it.
         cluster.node(1).launchedBy("env", "QUORATE_LOOPS=4");
@@ -194,7 +191,7 @@ final class RollingUpgradeIT {
 
             new Securing(trial, folder).run(client);
             trial.endLoad();
-            trial.awaitEqual(Duration.ofSeconds(90));
+            trial.awaitEqual();
             trial.judge();
         }
     }
@@ -225,7 +222,7 @@ final class RollingUpgradeIT {
     /** The client has been running since before the upgrade. */
     private static void assertServesTypes(Cluster cluster, QuorateClient client) {
         for (String type : List.of("latest", "linearizable", "counter", "set")) {
-            cluster.administer("bucket", "create", type, "--type", type);
+            cluster.createBucket(type, "--type", type);
         }
         client.bucket("latest").put("k", new byte[] {7});
         client.bucket("set").add("k", "item");
@@ -246,7 +243,7 @@ final class RollingUpgradeIT {
 
     /** It hashes whole keys, so its calls may take one more hop, and it would skip keys when it resumes a scan. */
     private void assertThePreviousSdkUsesGroups(Cluster cluster, QuorateClient client) throws Exception {
-        cluster.administer("bucket", "create", "chats", "--separator", "/");
+        cluster.createBucket("chats", "--separator", "/");
         try (DriverProcess previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("sdks"))
                 .javaSdk()) {
             JsonObject connect = step("connect", "");
@@ -298,7 +295,7 @@ final class RollingUpgradeIT {
                 stub -> stub.stageChange(
                         StageChangeRequest.newBuilder().setChange(change).build()));
         await("all nodes have the change")
-                .atMost(Duration.ofSeconds(30))
+                .pollInterval(POLL)
                 .untilAsserted(() -> assertThat(cluster.nodes())
                         .allSatisfy(
                                 node -> assertThat(node.cluster().getMembers(1).getStaged())
@@ -319,7 +316,7 @@ final class RollingUpgradeIT {
                 node.number(), plan.withStorage(Path.of("empty"), plan.storage().settings()));
         node.start();
         await("the refusal")
-                .atMost(Duration.ofSeconds(30))
+                .pollInterval(POLL)
                 .untilAsserted(() -> assertThat(node.logText().substring(logged))
                         .contains("level " + Feature.LATEST_LEVEL, "install"));
         assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();

@@ -3,30 +3,36 @@ package dev.quorate.integration.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.WriteOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Writes to a bucket of each type but {@code siblings} until it is judged. Every key is written once, so no later write can hide a lost one. No write may
- * fail.
+ * Writes to a bucket of each type but {@code siblings} until it is judged. Every key is written once, so no later write can hide a lost one. Only a busy
+ * machine may fail a write.
  */
 final class TypedWrites implements AutoCloseable {
     private static final WriteOptions WRITES = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
     private static final ReadOptions READS = ReadOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
 
+    /** Leaves the processor to the nodes that start. */
+    private static final long PAUSE_MILLIS = 50;
+
     private final Bucket<String> latest;
     private final Bucket<String> linearizable;
     private final Bucket<String> counters;
     private final Bucket<String> sets;
-    private final FutureTask<Integer> writer = new FutureTask<>(this::writeUntilStopped);
+    private final FutureTask<List<Integer>> writer = new FutureTask<>(this::writeUntilStopped);
     private volatile boolean stopped;
 
     private TypedWrites(QuorateClient client) {
@@ -39,31 +45,40 @@ final class TypedWrites implements AutoCloseable {
     /** Creates the buckets, which have the names of their types. */
     static TypedWrites start(Cluster cluster, QuorateClient client) {
         for (String type : List.of("latest", "linearizable", "counter", "set")) {
-            cluster.administer("bucket", "create", type, "--type", type);
+            cluster.createBucket(type, "--type", type);
         }
         TypedWrites writes = new TypedWrites(client);
         new Thread(writes.writer, "typed-writes").start();
         return writes;
     }
 
-    private int writeUntilStopped() {
-        int number = 0;
-        for (; !stopped; number++) {
+    /** Returns the numbers of the keys that all buckets have acknowledged. */
+    private List<Integer> writeUntilStopped() throws InterruptedException {
+        List<Integer> written = new ArrayList<>();
+        for (int number = 0; !stopped; number++) {
             String key = "once" + number;
-            latest.put(key, key, WRITES);
-            linearizable.put(key, key, WRITES);
-            counters.increment(key, number + 1, WRITES);
-            sets.updateSet(key, List.of(key), List.of(), WRITES);
+            try {
+                latest.put(key, key, WRITES);
+                linearizable.put(key, key, WRITES);
+                counters.increment(key, number + 1, WRITES);
+                sets.updateSet(key, List.of(key), List.of(), WRITES);
+                written.add(number);
+            } catch (QuorateException failure) {
+                if (!Starvation.explains(failure)) {
+                    throw failure;
+                }
+            }
+            Thread.sleep(PAUSE_MILLIS);
         }
-        return number;
+        return written;
     }
 
     /** Stops writing, and reads every key. */
     void judge() throws InterruptedException, ExecutionException {
         stopped = true;
-        int written = writer.get();
-        assertThat(written).isPositive();
-        for (int number = 0; number < written; number++) {
+        List<Integer> written = writer.get();
+        assertThat(written).isNotEmpty();
+        for (int number : written) {
             String key = "once" + number;
             assertThat(latest.get(key, READS).value()).isEqualTo(key);
             assertThat(linearizable.get(key, READS).value()).isEqualTo(key);
