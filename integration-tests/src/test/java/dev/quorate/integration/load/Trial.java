@@ -41,9 +41,6 @@ public final class Trial implements AutoCloseable {
     /** {@code -Dseed=} repeats all choices, but not the timing of real processes. */
     public static final long SEED = Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
 
-    /** The long run, on an idle machine. */
-    public static final boolean FULL = Boolean.getBoolean("trials.full");
-
     private final String name;
     private final Cluster cluster;
     private final boolean ownsCluster;
@@ -113,10 +110,6 @@ public final class Trial implements AutoCloseable {
         begin(next, true);
     }
 
-    public void phase(String next, Tolerance tolerance) {
-        fault(next);
-    }
-
     private void begin(String next, boolean withFault) {
         load.serveAll(what);
         endPhase();
@@ -136,10 +129,6 @@ public final class Trial implements AutoCloseable {
         while (System.nanoTime() - beganNanos < duration.toNanos()) {
             load.serveAll(what);
         }
-    }
-
-    public void serveThrough(Duration duration) {
-        goOn(duration);
     }
 
     /** Ends the last phase and the load. Later checks are about data. */
@@ -207,8 +196,6 @@ public final class Trial implements AutoCloseable {
                 .as("failures outside of faults, in %s", ended)
                 .isEmpty();
     }
-
-    public void judgeSlowest(Duration allowed) {}
 
     @Override
     public void close() {
