@@ -27,8 +27,6 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
@@ -88,4 +86,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- So that the first build of ./kvctl, which compiles no tests, does not build the simulation. -->
+    <profile>
+      <id>with-tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
