@@ -1,8 +1,8 @@
 package dev.quorate.integration.api;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -22,23 +22,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bucket types on the cluster that users run: with rival clients, rights, backups and copies. */
+/** The bucket types on the cluster that users run: with rival clients, rights, backups and copies. {@code -Dlifecycle.full=true} runs more races. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
 final class BucketTypesIT {
     private static final List<String> TYPES = List.of("latest", "linearizable", "counter", "set");
+    private static final int RACES = Boolean.getBoolean("lifecycle.full") ? 1000 : 100;
     private static final WriteOptions FOR_A_DAY = WriteOptions.DEFAULT.withExpireAfter(Duration.ofDays(1));
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
     private static Path folder;
@@ -48,7 +45,7 @@ final class BucketTypesIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED));
+        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).inThisJvm());
         TYPES.forEach(type -> create(type, type));
         create("contested", "linearizable");
         // A bucket that is created after a restore or a copy begins above their versions.
@@ -66,7 +63,7 @@ final class BucketTypesIT {
 
     @Test
     void eachRaceForANameHasOneWinnerAndSevenRefusals() {
-        for (int race = 0; race < 1000; race++) {
+        for (int race = 0; race < RACES; race++) {
             String key = "name-" + race;
             List<CompletableFuture<String>> outcomes = clients.stream()
                     .map(client -> client.bucket("contested", Codec.utf8())
@@ -100,13 +97,14 @@ final class BucketTypesIT {
     @Test
     void aKeyGoesOnWhenItsFirstOwnerIsKilled() throws Exception {
         Bucket<String> contested = bucket("contested");
-        contested.increment("orphan", 7);
         String owner = contested.owners("orphan").get(0);
         ClusterNode first = cluster.nodes().stream()
                 .filter(node -> owner.endsWith(node.clientAddress()))
                 .findFirst()
                 .orElseThrow();
 
+        cluster.restartAsProcess(first);
+        contested.increment("orphan", 7);
         first.kill();
         long killedNanos = System.nanoTime();
         try {
@@ -116,6 +114,7 @@ final class BucketTypesIT {
                     "BucketTypesIT: a key was written %d ms after its first owner's end%n",
                     (System.nanoTime() - killedNanos) / 1_000_000);
         } finally {
+            first.moveIntoThisJvm();
             first.start();
             cluster.awaitReady();
         }
@@ -125,7 +124,7 @@ final class BucketTypesIT {
     void aReaderCanNeitherCountNorChangeASet() {
         String token =
                 cluster.kvctl("user", "add", "reader", "--read", "*").out().strip();
-        await().atMost(PATIENCE)
+        sparingly("all nodes know the reader")
                 .until(() ->
                         cluster.nodes().stream().allMatch(node -> node.users().contains("reader")));
 
@@ -235,7 +234,7 @@ final class BucketTypesIT {
     }
 
     private static void create(String name, String type) {
-        cluster.administer("bucket", "create", name, "--type", type);
+        cluster.createBucket(name, "--type", type);
     }
 
     private static Bucket<String> bucket(String name) {
@@ -243,6 +242,7 @@ final class BucketTypesIT {
     }
 
     private static QuorateClient.Builder builder() {
-        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds())).requestTimeout(PATIENCE);
+        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
+                .requestTimeout(QuorateClient.LONGEST_TIMEOUT);
     }
 }

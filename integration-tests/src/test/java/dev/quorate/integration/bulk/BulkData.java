@@ -1,7 +1,7 @@
 package dev.quorate.integration.bulk;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.integration.cluster.Cluster;
@@ -17,7 +17,6 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +33,6 @@ import org.awaitility.core.ConditionFactory;
 final class BulkData {
     static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Value EXPIRED = new Value(0, 1_600_000_000_000L);
 
     /**
@@ -57,10 +55,7 @@ final class BulkData {
 
     /** Waits may be nested, and commands on other threads may be interrupted meanwhile. */
     static ConditionFactory patiently() {
-        return await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
-                .dontCatchUncaughtExceptions();
+        return sparingly("the progress of a bulk command").pollInSameThread().dontCatchUncaughtExceptions();
     }
 
     static boolean holdsSeveral(String type) {

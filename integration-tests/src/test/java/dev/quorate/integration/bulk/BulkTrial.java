@@ -198,6 +198,7 @@ final class BulkTrial {
      * @return the jobs that did not succeed
      */
     private List<Job> interrupt(List<Job> jobs, ClusterNode victim, List<Filling> watched) throws Exception {
+        cluster.restartAsProcess(victim);
         Map<Job, Ended> ends = new ConcurrentHashMap<>();
         List<Thread> runs = jobs.stream()
                 .map(job -> new Thread(() -> ends.put(job, data.kvctl(job.command() + job.throttle()))))
@@ -235,6 +236,7 @@ final class BulkTrial {
 
     private void revive(ClusterNode victim) throws Exception {
         if (!victim.alive()) {
+            victim.moveIntoThisJvm();
             victim.start();
         }
         cluster.awaitReady();

@@ -61,7 +61,8 @@ final class ImportIT {
 
     @Test
     void theExportEqualsTheInput() throws Exception {
-        try (Cluster started = Cluster.start(folder.resolve("cluster"), ClusterPlan.of(3, 40))) {
+        ClusterPlan plan = ClusterPlan.of(3, 40);
+        try (Cluster started = Cluster.start(folder.resolve("cluster"), LONG ? plan : plan.inThisJvm())) {
             cluster = started;
             everyTypeKeepsItsValuesAndCanBeEmptied();
             aBucketsLimitsAreReported();
@@ -119,6 +120,7 @@ final class ImportIT {
     }
 
     private void importWhileANodeIsKilled() throws Exception {
+        cluster.restartAsProcess(cluster.node(2));
         long beganNanos = System.nanoTime();
         Process process = launch("import");
         try (Writer in = process.outputWriter(UTF_8)) {
@@ -129,6 +131,9 @@ final class ImportIT {
             cluster.node(2).kill();
             int restartAt = ROWS / 2 + Math.min(ROWS / 3, 50_000);
             write(in, ROWS / 2, restartAt);
+            if (!LONG) {
+                cluster.node(2).moveIntoThisJvm();
+            }
             cluster.node(2).start();
             write(in, restartAt, ROWS);
             cluster.awaitReady();

@@ -3,7 +3,6 @@ package dev.quorate.integration.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -52,12 +51,11 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
-@Extended
 final class IncrementalBackupIT {
-    private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("backup.full") ? 1_000_000 : 5_000);
-    private static final int IN_FLIGHT = Boolean.getBoolean("backup.full") ? 1_000 : 64;
+    private static final boolean FULL = Boolean.getBoolean("backup.full");
+    private static final int KEYS = Integer.getInteger("keys", FULL ? 1_000_000 : 5_000);
+    private static final int IN_FLIGHT = FULL ? 1_000 : 64;
     private static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private Path folder;
     private Cluster cluster;
@@ -66,7 +64,8 @@ final class IncrementalBackupIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        cluster = Cluster.start(folder.resolve("cluster"), ClusterPlan.of(3, 132));
+        ClusterPlan plan = ClusterPlan.of(3, 132);
+        cluster = Cluster.start(folder.resolve("cluster"), FULL ? plan : plan.inThisJvm());
         client = cluster.authorize(QuorateClient.builder())
                 .seeds(cluster.seeds())
                 .requestTimeout(Duration.ofSeconds(30))
@@ -188,9 +187,7 @@ final class IncrementalBackupIT {
 
     /** On a busy machine, nodes avoid each other for moments, and then refuse strict writes. */
     private static void patiently(Runnable write) {
-        await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
+        await().pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .ignoreException(QuorateException.class)
                 .untilAsserted(write::run);
