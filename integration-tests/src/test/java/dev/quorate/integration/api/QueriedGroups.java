@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -42,7 +43,9 @@ final class QueriedGroups implements AutoCloseable {
     private static final int CLIENTS_OF_A_KIND = 3;
     private static final int DELETES_OF_A_PHASE = 80;
     private static final int QUERIES_OF_A_PHASE = 100;
-    private static final Duration WRITE_PATIENCE = Duration.ofMinutes(2);
+
+    /** While the test waits for nodes, clients at full speed would take the processor from them. */
+    private static final Duration SLOW_PAUSE = Duration.ofMillis(100);
 
     /** What the writers know about the keys of one group. Keys only enter these sets, in this order. */
     private record Group(
@@ -78,6 +81,7 @@ final class QueriedGroups implements AutoCloseable {
     private final AtomicInteger queries = new AtomicInteger();
     private final AtomicInteger failedPages = new AtomicInteger();
     private final AtomicInteger writes = new AtomicInteger();
+    private volatile boolean awaited;
     private volatile boolean stopped;
 
     private QueriedGroups() {}
@@ -131,9 +135,7 @@ final class QueriedGroups implements AutoCloseable {
             left.addAll(keys.subList(first, Math.min(keys.size(), first + Trial.IN_FLIGHT)));
             // A refusal may come at once, so a number of attempts could be used up within one stall.
             await("the writes of " + left)
-                    .atMost(WRITE_PATIENCE)
                     .pollInSameThread()
-                    .pollDelay(Duration.ZERO)
                     .ignoreException(CompletionException.class)
                     .untilAsserted(() -> CompletableFuture.allOf(List.copyOf(left).stream()
                                     .map(key -> write.apply(key).thenRun(() -> left.remove(key)))
@@ -151,6 +153,9 @@ final class QueriedGroups implements AutoCloseable {
         running.add(threads.submit(() -> {
             while (!stopped) {
                 operation.accept(client, random);
+                if (!awaited) {
+                    LockSupport.parkNanos(SLOW_PAUSE.toNanos());
+                }
             }
         }));
     }
@@ -238,13 +243,14 @@ final class QueriedGroups implements AutoCloseable {
     }
 
     /** Waits until the writers have made the deletes of a phase, and the readers their queries. */
-    void goOn(String phase, Duration patience) {
+    void goOn(String phase) {
         allowDeletes();
         int enough = queries.get() + QUERIES_OF_A_PHASE;
+        awaited = true;
         await(phase)
-                .atMost(patience)
                 .until(() -> queries.get() >= enough && deletesAllowed.get() == 0
                         || running.stream().anyMatch(Future::isDone));
+        awaited = false;
         System.out.printf(
                 "QueryIT: %s; %d queries, %d failed pages and %d writes so far%n",
                 phase, queries.get(), failedPages.get(), writes.get());

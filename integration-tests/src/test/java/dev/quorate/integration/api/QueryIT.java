@@ -1,7 +1,7 @@
 package dev.quorate.integration.api;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
@@ -14,6 +14,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QueryOptions;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ScanEntry;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class QueryIT {
     private static final int TOMBSTONES = Integer.getInteger("query.tombstones", 10_500);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /** The tombstones are in one slot, whose pages move one after the other. So the time of a join grows with their number. */
     private static final Duration MOVE_OF_TOMBSTONES = Duration.ofMillis(TOMBSTONES);
@@ -47,9 +47,13 @@ final class QueryIT {
     static void start(@TempDir Path folder) throws IOException {
         System.out.println("QueryIT: repeat the choices with -Dseed=" + Trial.SEED);
         cluster = Cluster.start(
-                folder, ClusterPlan.of(3, Trial.SEED).withSlots(16).withSettings("transfer: {purgeDelay: 1s}\n"));
-        cluster.administer("bucket", "create", "latest", "--type=latest", "--separator=/", "--write-mode=strict");
-        cluster.administer("bucket", "create", "registers", "--type=linearizable", "--separator=/");
+                folder,
+                ClusterPlan.of(3, Trial.SEED)
+                        .inThisJvmExcept(2)
+                        .withSlots(16)
+                        .withSettings("transfer: {purgeDelay: 1s}\n"));
+        cluster.createBucket("latest", "--type=latest", "--separator=/", "--write-mode=strict");
+        cluster.createBucket("registers", "--type=linearizable", "--separator=/");
     }
 
     @AfterAll
@@ -70,8 +74,8 @@ final class QueryIT {
                             .mapToObj(number -> "queue/m" + number)
                             .toList(),
                     bucket::deleteAsync);
-            double readBefore = sum("query_entries_read_total");
-            double pagesBefore = sum("query_pages_total");
+            double readBefore = cluster.sum("query_entries_read_total");
+            double pagesBefore = cluster.sum("query_pages_total");
             long beganNanos = System.nanoTime();
 
             for (boolean reverse : List.of(false, true)) {
@@ -83,35 +87,32 @@ final class QueryIT {
 
             System.out.printf(
                     "QueryIT: passed %d tombstones twice in %.1f s and %.0f pages%n",
-                    TOMBSTONES, (System.nanoTime() - beganNanos) / 1e9, sum("query_pages_total") - pagesBefore);
-            assertThat(sum("query_entries_read_total") - readBefore).isGreaterThanOrEqualTo(2.0 * TOMBSTONES);
-            assertThat(sum("query_pages_total") - pagesBefore).isGreaterThan(2.0 * TOMBSTONES / 10_000);
+                    TOMBSTONES, (System.nanoTime() - beganNanos) / 1e9, cluster.sum("query_pages_total") - pagesBefore);
+            assertThat(cluster.sum("query_entries_read_total") - readBefore).isGreaterThanOrEqualTo(2.0 * TOMBSTONES);
+            assertThat(cluster.sum("query_pages_total") - pagesBefore).isGreaterThan(2.0 * TOMBSTONES / 10_000);
         }
-    }
-
-    private static double sum(String metric) {
-        return cluster.nodes().stream().mapToDouble(node -> node.metric(metric)).sum();
     }
 
     @Test
     @Order(2)
     void lastingKeysComeOnceAndInOrderWhileOneNodeIsKilledAndAnotherJoins() throws Exception {
         try (QueriedGroups groups = QueriedGroups.start(cluster, List.of("latest", "registers"))) {
-            groups.goOn("all nodes run", PATIENCE);
+            groups.goOn("all nodes run");
 
             ClusterNode killed = cluster.node(2);
             killed.kill();
-            groups.goOn("n2 is killed", PATIENCE);
+            groups.goOn("n2 is killed");
 
+            killed.moveIntoThisJvm();
             killed.start();
             ClusterNode joined = cluster.join(1);
             groups.allowDeletes();
-            new Changes("QueryIT", cluster).make("n4 joined", PATIENCE.plus(MOVE_OF_TOMBSTONES), List.of());
+            new Changes("QueryIT", cluster).make("n4 joined", Patience.LIMIT.plus(MOVE_OF_TOMBSTONES), List.of());
             System.out.printf(
                     "QueryIT: the throttle delayed the moves by %.1f s%n",
-                    sum("throttle_transfer_delay_seconds_total"));
-            await("n4 answers queries").atMost(PATIENCE).until(() -> joined.metric("query_entries_read_total") > 0);
-            groups.goOn("n4 has joined", PATIENCE);
+                    cluster.sum("throttle_transfer_delay_seconds_total"));
+            sparingly("n4 answers queries").until(() -> joined.metric("query_entries_read_total") > 0);
+            groups.goOn("n4 has joined");
 
             assertThat(groups.finish()).isEmpty();
         }

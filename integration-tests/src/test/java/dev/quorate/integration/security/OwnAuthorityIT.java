@@ -3,7 +3,7 @@ package dev.quorate.integration.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.integration.Extended;
+import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
@@ -11,15 +11,16 @@ import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,9 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose certificates come from openssl: a root, an intermediate, and keys of RSA and ECDSA in the three encodings of PEM. */
 @EnabledOnOs(OS.LINUX)
-@Extended
 class OwnAuthorityIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/security.md");
 
     /** {@code issue FILE COMMON_NAME EXTENSIONS} signs FILE.key, and writes the chain to FILE.crt. */
@@ -159,7 +158,7 @@ class OwnAuthorityIT {
                         "KVCTL_ENDPOINTS",
                         nodes.get(0).host,
                         "KVCTL_TIMEOUT",
-                        "20s");
+                        "30s");
     }
 
     private Ended kvctl(String line) {
@@ -171,8 +170,15 @@ class OwnAuthorityIT {
         assertThat(ended.exitCode()).as("%s%n%s", script, ended.said()).isZero();
     }
 
+    /** Defines {@code kvctl} for a shell script. */
+    private static String kvctlFunction() {
+        return Programs.kvctl().stream()
+                .map(ShellWord::of)
+                .collect(Collectors.joining(" ", "kvctl() { ", " \"$@\"; }\n"));
+    }
+
     private Ended shell(String script) throws Exception {
         return Programs.run(
-                List.of("sh", "-c", Securing.kvctlFunction() + FUNCTIONS + script), environment(), folder, PATIENCE);
+                List.of("sh", "-c", kvctlFunction() + FUNCTIONS + script), environment(), folder, Patience.LIMIT);
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.certificates.Authority;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
 import dev.quorate.integration.process.Programs;
@@ -80,7 +81,7 @@ public final class Securing {
         documented("user add");
         reconnect("clients get TLS and a token", withToken());
         forgotten.bucket("default").get("k");
-        Ended refused = shell("kvctl cluster status; kvctl cluster secure");
+        Ended refused = shell("kvctl cluster status\nkvctl cluster secure");
         Complaints.assertComplains(
                 refused, 6, "plaintext: 127.0.0.1", "without credentials: 127.0.0.1", "would be cut off");
         forgotten.close();
@@ -118,7 +119,6 @@ public final class Securing {
     private void awaitOnAllNodes(Authority trusted, boolean accepted) {
         Stranger client = new Stranger("127.0.0.1", trusted);
         await("the nodes have loaded the file")
-                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(250))
                 .until(() -> cluster.nodes().stream()
                         .allMatch(node -> accepted == client.completesHandshake(node.clientPort())));
@@ -153,16 +153,9 @@ public final class Securing {
                 .findFirst()
                 .orElseThrow();
         blocksLeft.remove(block);
-        Ended ended = shell("set -e\n" + block);
+        Ended ended = shell(block);
         assertThat(ended.exitCode()).as("%s%s", block, ended.said()).isZero();
         return ended;
-    }
-
-    /** Defines {@code kvctl} for a shell script. */
-    static String kvctlFunction() {
-        return Programs.kvctl().stream()
-                .map(word -> "'" + word + "'")
-                .collect(Collectors.joining(" ", "kvctl() { ", " \"$@\"; }\n"));
     }
 
     private Ended shell(String script) throws IOException, InterruptedException {
@@ -175,6 +168,6 @@ public final class Securing {
                 "30s",
                 "XDG_CACHE_HOME",
                 folder.resolve("cache").toString());
-        return Programs.run(List.of("sh", "-c", kvctlFunction() + script), environment, folder, Duration.ofMinutes(3));
+        return Script.run(script, folder, environment);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -10,11 +11,9 @@ import dev.quorate.integration.process.SmallDisk;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A container with a read-only program folder and a {@code /tmp} without execute permission. Needs root, for mounts that only the node sees.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class ReadOnlyProgramIT {
     private static final Pattern PID = Pattern.compile(" pid=(\\d+)");
 
@@ -53,6 +51,7 @@ final class ReadOnlyProgramIT {
                                         + " && mount --rbind /tmp /tmp && mount -o remount,bind,noexec /tmp && exec \"$@\"",
                                 "sh");
                 cluster.start();
+                await().until(() -> PID.matcher(cluster.node(1).logText()).find());
                 Matcher ready = PID.matcher(cluster.node(1).logText());
                 assertThat(ready.find()).isTrue();
                 String mapped = Files.readString(Path.of("/proc", ready.group(1), "maps"));

@@ -1,9 +1,8 @@
 package dev.quorate.integration.storage;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -15,6 +14,7 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
+import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,23 +36,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a node shrink by themselves when it holds less. Expiry waits for collection at its real times, so it needs {@code -Dlifecycle.full=true}. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Extended
 final class ReturnedSpaceIT {
     private static final int KEYS = 1000;
     private static final int IN_FLIGHT = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir
     private Path folder;
 
     @Test
     void spaceReturnsAfterADropDeletesAndAMove() throws Exception {
-        ClusterPlan plan = ClusterPlan.of(1, 61).withSlots(16).withSettings("transfer: {purgeDelay: 0ms}\n");
+        ClusterPlan plan =
+                ClusterPlan.of(1, 61).inThisJvmExcept(1).withSlots(16).withSettings("transfer: {purgeDelay: 0ms}\n");
         try (Cluster cluster = startWithFewFiles(plan);
                 QuorateClient client = cluster.client()) {
             ClusterNode node = cluster.node(1);
-            cluster.administer("bucket", "create", "old");
+            cluster.createBucket("old");
             Bucket<String> kept = client.bucket("default", Codec.utf8());
             fill(kept, WriteOptions.DEFAULT);
             fill(client.bucket("old", Codec.utf8()), WriteOptions.DEFAULT);
@@ -64,21 +62,21 @@ final class ReturnedSpaceIT {
             DiskUsage usage = node.status().getDiskUsage();
             assertThat(usage.getLiveBytes()).isBetween(valueBytes, 2 * valueBytes);
             assertThat(usage.getInUseBytes()).isGreaterThan(usage.getLiveBytes() + usage.getLogBytes());
-            await().atMost(PATIENCE)
+            sparingly("the warning about open files")
                     .untilAsserted(() -> assertThat(node.status().getStorageWarningsList())
                             .anyMatch(warning -> warning.contains("open files is low: it is 500")));
 
             // A half, a quarter and a sixteenth are left. The limits allow for the garbage that an idle node keeps.
             cluster.administer("bucket", "drop", "old", "--yes");
-            awaitAtMost(node, 0.7 * full, PATIENCE);
+            awaitAtMost(node, 0.7 * full, Patience.LIMIT);
 
             forEach(KEYS / 2, key -> kept.deleteAsync("key-" + key));
-            awaitAtMost(node, 0.4 * full, PATIENCE);
+            awaitAtMost(node, 0.4 * full, Patience.LIMIT);
 
             cluster.join(3);
-            new Changes("ReturnedSpaceIT", cluster).make("one joined", PATIENCE, List.of());
-            awaitAtMost(node, 0.18 * full, PATIENCE);
-            await("the spare file and the figures follow").atMost(PATIENCE).untilAsserted(() -> {
+            new Changes("ReturnedSpaceIT", cluster).make("one joined", Patience.LIMIT, List.of());
+            awaitAtMost(node, 0.18 * full, Patience.LIMIT);
+            sparingly("the spare file and the figures follow").untilAsserted(() -> {
                 assertThat(spare.length()).isLessThan(fullSpare / 2);
                 assertThat(node.metric("storage_live_bytes")).isLessThan(usage.getLiveBytes() / 2.0);
             });
@@ -141,7 +139,7 @@ final class ReturnedSpaceIT {
 
     private static void awaitAtMost(ClusterNode node, double bytes, Duration patience) {
         File runs = node.folder().resolve("data/lmdb/runs").toFile();
-        await("the files shrink").atMost(patience).untilAsserted(() -> {
+        sparingly("the files shrink").atMost(patience).untilAsserted(() -> {
             assertThat(Stream.of(runs.listFiles()).mapToLong(File::length).sum())
                     .isLessThanOrEqualTo((long) bytes);
             assertThat(node.metric("storage_run_file_bytes")).isLessThanOrEqualTo(bytes);
