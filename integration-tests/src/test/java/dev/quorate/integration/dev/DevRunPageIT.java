@@ -92,7 +92,7 @@ final class DevRunPageIT {
 
     @Test
     void node() throws Exception {
-        // SdkIT installs it as its page says, which checks its types twice.
+        // TypeScriptSdkIT installs it as its page says, which checks its types twice.
         install(Sdk.TYPESCRIPT, """
                 mkdir node_modules; ln -s "$QUORATE/sdk-typescript" node_modules/quorate; cd "$QUORATE/sdk-typescript"
                 npm ci --ignore-scripts --prefer-offline; node_modules/.bin/tsc --noCheck --declaration false --declarationMap false
