@@ -575,7 +575,7 @@
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
     </profile>
-    <!-- All tests at full size, with fresh seeds and with every assertion about latency. It needs an idle machine for many hours. -->
+    <!-- All tests at full size, with fresh seeds. It needs an idle machine for many hours. -->
     <profile>
       <id>soak</id>
       <properties>
@@ -587,7 +587,7 @@
         <test.node.tuning></test.node.tuning>
         <!-- These tests print figures. -->
         <test.quiet>false</test.quiet>
-        <!-- At full size, tests that otherwise wait use all cores, and some of them judge latencies. -->
+        <!-- At full size, tests that otherwise wait use all cores, and some of them print figures. -->
         <it.forks>1</it.forks>
         <own-project.phase>pre-integration-test</own-project.phase>
         <test.sizes>
