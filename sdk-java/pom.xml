@@ -88,6 +88,11 @@
       <build>
         <plugins>
           <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <!-- The launcher removes outdated jars itself. Running programs may have this one open while it adds the benchmarks. -->
+            <configuration><forceCreation>false</forceCreation></configuration>
+          </plugin>
+          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-shade-plugin</artifactId>
             <executions><execution><id>private-messages</id><phase>none</phase></execution></executions>

@@ -15,6 +15,8 @@ launcher_sources="pom.xml proto/kv/pom.xml proto/peer/pom.xml proto/pom.xml prot
 # Of kvctl bench and kvctl sim, which are built only if the launcher sets with_tools.
 tools_sources="node/simulation/pom.xml node/simulation/src/main benchmarks/pom.xml benchmarks/src/main"
 with_tools=
+# Set by the launcher for a command that must neither start without class archives nor run beside the job that makes them.
+measures=
 # The caller may have variables of these names.
 unpacked=
 waited=
@@ -174,9 +176,11 @@ build() {
     take_lock lock || die "$home has to be built, and nothing can be written there" \
         "let its owner run ./mvnw -DskipTests package; KVCTL_BUILD=never and KVNODE_BUILD=never use what is built"
     if build_is_old; then
+        only_tools=
         if [ ! -f "$launcher_state/built" ]; then
             echo "$program: building (first use, takes about a minute)..." >&2
-        elif [ -n "$with_tools" ] && [ ! -f "$tools_jars/kvctl-tools.classpath" ]; then
+        elif [ ! -f "$tools_jars/kvctl-tools.classpath" ] && ! (with_tools= && build_is_old); then
+            only_tools=yes
             echo "$program: building (adds the commands bench and sim)..." >&2
         else
             echo "$program: building (sources changed)..." >&2
@@ -184,12 +188,12 @@ build() {
         [ -z "$java_home" ] || [ -x "$java_home/bin/javac" ] || die "$java_home has no compiler" \
             "install a JDK (not only a runtime) of at least 17, or point JAVA_HOME at one"
         # Removed, not overwritten: running nodes keep the files that they have open.
-        rm -f "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar "$home"/proto/*/target/quorate-*.jar
+        [ -n "$only_tools" ] || rm -f "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar "$home"/proto/*/target/quorate-*.jar
         rm -f "$tools_jars/kvctl-tools.classpath"
         # From before the build: a source that is saved while it runs is newer.
         : >"$launcher_state/building"
         run_maven
-        rm -f "$launcher_state"/*.jsa "$launcher_state"/*.jsa.classpath "$launcher_state"/*.off
+        [ -n "$only_tools" ] || rm -f "$launcher_state"/*.jsa "$launcher_state"/*.jsa.classpath "$launcher_state"/*.off
         mv "$launcher_state/building" "$launcher_state/built"
     fi
     release_lock
@@ -292,6 +296,12 @@ provide_archives() {
     ) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
 }
 
+await_archives() {
+    ! take_lock archives.lock || release_lock
+    make_archives
+    class_path "$program"
+}
+
 # Does nothing if another process is making them. $1, if given, is the id of a process that has the machine to itself until it ends, for at most 30 seconds.
 make_archives() {
     take_lock archives.lock try || return 0
@@ -300,7 +310,7 @@ make_archives() {
         seconds=$((seconds + 1))
         sleep 1
     done
-    if archive_is_missing "$program"; then
+    if archive_is_missing kvctl || archive_is_missing kvnode; then
         echo "$program: preparing a faster start (once for this JDK)..." >&2
         ! archive_is_missing kvctl || make_archive kvctl
         ! archive_is_missing kvnode || make_archive kvnode
@@ -604,7 +614,9 @@ prepare() {
         ! build_is_old || build
     fi
     class_path "$program" || die "nothing is built in $home: there is no $entry" "./mvnw -DskipTests package"
-    if [ "$1" != never ] && [ -z "$archive" ] && archive_is_missing "$program"; then
+    if [ "$1" != never ] && [ -n "$measures" ]; then
+        await_archives
+    elif [ "$1" != never ] && [ -z "$archive" ] && archive_is_missing "$program"; then
         provide_archives
     fi
 }

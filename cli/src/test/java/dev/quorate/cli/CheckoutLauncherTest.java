@@ -118,7 +118,7 @@ final class CheckoutLauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bench", "-o json sim", "--help", "completion bash"})
+    @ValueSource(strings = {"-o json sim", "--help", "completion bash"})
     void theToolsAreBuiltWhenACommandFirstNeedsThem(String command) throws Exception {
         assertThat(kvctlWithJob("put bench sim")).doesNotContain("benchmarks");
         letTheJobsEnd();
@@ -132,15 +132,32 @@ final class CheckoutLauncherTest {
     }
 
     @Test
+    void aMeasurementBeginsOnlyWhenBothArchivesAreMade() throws Exception {
+        assertThat(kvctl("bench")).contains("quorate-benchmarks-1.jar", ARCHIVE);
+        assertThat(home.resolve("target/launcher/kvnode-17.jsa")).exists();
+    }
+
+    @Test
+    void addingTheToolsRemovesNoJar() throws Exception {
+        kvctlWithJob("get");
+        letTheJobsEnd();
+        Path jar = Files.createFile(home.resolve("node/server/target/quorate-in-use.jar"));
+
+        kvctlWithJob("sim");
+
+        assertThat(jar).exists();
+    }
+
+    @Test
     void aChangedBenchmarkIsBuiltOnlyForACommandThatNeedsIt() throws Exception {
-        kvctlWithJob("bench");
+        kvctlWithJob("sim");
         letTheJobsEnd();
         Files.setLastModifiedTime(
                 Files.createFile(home.resolve("benchmarks/pom.xml")),
                 FileTime.from(Instant.now().plusSeconds(3600)));
 
         assertThat(kvctl("get")).doesNotContain("building");
-        assertThat(kvctlWithJob("bench")).contains("building (sources changed)");
+        assertThat(kvctlWithJob("sim")).contains("building (sources changed)");
     }
 
     private String kvctlWithJob(String arguments) throws Exception {

@@ -95,7 +95,7 @@ final class RestartIT {
 
     /** Only a busy machine may fail a request, and each node ends with exit code 0. */
     @Test
-    void aRollingRestartLosesNothingAndFailsNoRequest(@TempDir Path folder) throws Exception {
+    void aRollingRestartLosesNothingAndOnlyStarvationFailsARequest(@TempDir Path folder) throws Exception {
         try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 9).inThisJvmExcept(3))) {
             try (Writers writers = new Writers(cluster, "rolling")) {
                 for (ClusterNode node : cluster.nodes()) {
