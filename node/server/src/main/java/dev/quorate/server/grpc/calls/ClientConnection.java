@@ -337,6 +337,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     void sendAway() {
         sentAway = true;
         if (channel != null) {
+            channel.pipeline().addFirst(new LingeringClose(ClientConnections.PATIENCE));
             var unused = channel.close();
         }
     }
