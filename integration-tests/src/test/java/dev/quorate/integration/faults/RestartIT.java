@@ -22,6 +22,7 @@ import dev.quorate.testing.Patience;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,7 +144,7 @@ final class RestartIT {
         ClusterNode back = processes.node(1);
         back.kill();
         back.start();
-        await(back.id() + " listens").ignoreException(IOException.class).until(() -> {
+        await(back.id() + " listens").ignoreException(ConnectException.class).until(() -> {
             new Socket("127.0.0.1", back.clientPort()).close();
             return true;
         });

@@ -86,7 +86,7 @@ final class TestGateway implements AutoCloseable {
     private static String http(int port, String path) {
         return await(path)
                 .pollInSameThread()
-                .ignoreException(SocketException.class)
+                .ignoreExceptionsInstanceOf(SocketException.class)
                 .until(() -> httpOnce(port, path), answer -> !answer.isEmpty());
     }
 
