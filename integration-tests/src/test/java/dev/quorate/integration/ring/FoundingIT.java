@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.certificates.Authority;
+import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
@@ -217,6 +218,7 @@ class FoundingIT {
     }
 
     @Test
+    @Extended
     void aNodeThatLeftJoinsAsANewOneAndAnotherClusterIsFoundedLikeTheFirst() throws Exception {
         List<SeededNode> nodes = machines(3);
         SeededNode seed = nodes.get(0);
@@ -253,6 +255,7 @@ class FoundingIT {
     }
 
     @Test
+    @Extended
     void aFounderThatIsKilledAtEachStepEndsInOneCluster() throws Exception {
         List<SeededNode> nodes = machines(3);
         SeededNode founder = nodes.get(0);
