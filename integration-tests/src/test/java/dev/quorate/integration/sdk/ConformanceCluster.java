@@ -27,6 +27,8 @@ import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.WatchOptions;
 import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -240,7 +242,12 @@ final class ConformanceCluster implements AutoCloseable {
     private static void awaitShare(ClusterNode node) {
         node.askClientPort(channel -> {
             CompletableFuture<Boolean> hasShare = new CompletableFuture<>();
-            KvServiceGrpc.newStub(channel).pipeline(new StreamObserver<>() {
+            // Only such a stream is told when the share changes.
+            Metadata routing = new Metadata();
+            routing.put(Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER), "share");
+            var stub =
+                    KvServiceGrpc.newStub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(routing));
+            stub.pipeline(new StreamObserver<>() {
                 @Override
                 public void onNext(PipelineResponse message) {
                     if (!message.hasShare() || message.getShare() > 0) {

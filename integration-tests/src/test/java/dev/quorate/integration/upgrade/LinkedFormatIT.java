@@ -85,6 +85,8 @@ final class LinkedFormatIT {
 
     private Map<String, String> environment() {
         return Map.of(
+                "KVCTL_HOME",
+                System.getProperty("repository"),
                 "KVCTL_DEV_DIR",
                 folder.toString(),
                 "KVCTL_TIMEOUT",
