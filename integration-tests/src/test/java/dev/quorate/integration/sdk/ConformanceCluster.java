@@ -285,6 +285,12 @@ final class ConformanceCluster implements AutoCloseable {
         }
         if (!fault.equals("kill") && !fault.equals("pause")) {
             cluster.awaitReady();
+            // Gossip counts a node as alive some time after its peers reach it. The next fault must not meet that gap.
+            await("all nodes count each other as alive")
+                    .pollInterval(Duration.ofMillis(250))
+                    .until(() -> cluster.nodes().stream()
+                            .allMatch(each -> each.metric("members_alive")
+                                    >= cluster.nodes().size() - 1));
         }
     }
 
