@@ -29,7 +29,10 @@ final class LingeringClose extends ChannelDuplexHandler {
             return;
         }
         lingering = true;
-        var timer = context.executor().schedule(() -> context.close(), limit.toMillis(), TimeUnit.MILLISECONDS);
+        Runnable giveUp = () -> {
+            var unused = context.close();
+        };
+        var timer = context.executor().schedule(giveUp, limit.toMillis(), TimeUnit.MILLISECONDS);
         var unused = socket.closeFuture().addListener(closed -> {
             timer.cancel(false);
             promise.trySuccess();

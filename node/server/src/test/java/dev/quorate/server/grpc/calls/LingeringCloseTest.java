@@ -31,7 +31,7 @@ final class LingeringCloseTest {
     @AfterEach
     void stop() throws Exception {
         client.close();
-        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).get();
     }
 
     @Test
@@ -76,8 +76,8 @@ final class LingeringCloseTest {
         client.setReceiveBufferSize(4096);
         client.connect(listener.localAddress());
         Channel server = accepted.get();
-        server.writeAndFlush(Unpooled.wrappedBuffer(new byte[ANSWER_BYTES])).sync();
-        ChannelFuture closed = loop.submit(() -> server.close()).get();
+        server.writeAndFlush(Unpooled.wrappedBuffer(new byte[ANSWER_BYTES])).get();
+        ChannelFuture closed = server.close();
         // Java closes a registered socket only in the selector's next pass.
         for (int pass = 0; pass < 2; pass++) {
             loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).get();
