@@ -16,7 +16,7 @@ import org.w3c.dom.NodeList;
 /**
  * Sums up the last build, in the root of the checkout. {@code java .ci/Report.java TEST-*.xml} lists the failures, the slowest classes and the processor time
  * of each module. Its last line has the totals, and its exit code is 1 if a test failed or none passed. With {@code --totals}, the build itself prints only
- * that line.
+ * that line, and {@code --times} prints only the seconds of each module.
  */
 final class Report {
     private static final int SLOWEST = 30;
@@ -35,6 +35,10 @@ final class Report {
     private int passed;
 
     public static void main(String[] arguments) throws Exception {
+        if (List.of(arguments).equals(List.of("--times"))) {
+            Part.table(Part.ofLastBuild()).forEach(System.out::println);
+            return;
+        }
         if (List.of(arguments).equals(List.of("--totals"))) {
             Part.recordMaven();
             Part all = Part.sum(Part.ofLastBuild().values());
