@@ -469,12 +469,12 @@
         <test.locale>en_US.UTF-8</test.locale>
       </properties>
     </profile>
-    <!-- The tests that fit into the time of CI, with all their seeds, the check of the format, and static analysis, which takes several times as long as compiling. -->
+    <!-- All tests with all their seeds, the check of the format, and static analysis, which takes several times as long as compiling. -->
     <profile>
       <id>full</id>
       <properties>
         <test.tags>${all.tags}</test.tags>
-        <it.tags>!extended</it.tags>
+        <it.tags>${all.tags}</it.tags>
         <seeds.factor>1</seeds.factor>
         <it.forks>2</it.forks>
         <own-project.phase>pre-integration-test</own-project.phase>
@@ -551,13 +551,6 @@
           </plugins>
         </pluginManagement>
       </build>
-    </profile>
-    <!-- Beside the profile full: the integration tests that do not fit. -->
-    <profile>
-      <id>extended</id>
-      <properties>
-        <it.tags>${all.tags}</it.tags>
-      </properties>
     </profile>
     <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console.
          They may run for long or measure, so they have the optimising compiler. -->

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -118,7 +117,6 @@ final class DatacentersIT {
     }
 
     @Test
-    @Extended
     void aClusterOfTheFormerReleaseKeepsItsKeysBeforeAndAfterTheNextPlan() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         try (Cluster cluster = Cluster.prepare(

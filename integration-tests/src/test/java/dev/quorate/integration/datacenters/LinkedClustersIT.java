@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.faults.Disturbance;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -217,7 +216,6 @@ final class LinkedClustersIT {
     }
 
     @Test
-    @Extended
     void anUpgradedClusterFillsAnEmptyOneOfAnotherShape() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         east = sites.foundAsProcesses("east", NODES);

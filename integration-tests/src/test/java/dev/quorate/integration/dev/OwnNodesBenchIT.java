@@ -7,7 +7,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.process.ClassArchive;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -41,7 +40,6 @@ final class OwnNodesBenchIT {
     }
 
     @Test
-    @Extended
     void aLoadIsScannedAndReadAfterARestart() throws Exception {
         assertThat(bench("load --keys=2000 --duration=200ms --timeout=60s"))
                 .contains("| 10 |", "Scan of a bucket of 1000 keys", "Cold gets, 64 in flight")
@@ -49,7 +47,6 @@ final class OwnNodesBenchIT {
     }
 
     @Test
-    @Extended
     void theCostsOfStorageComeFromMetricsThatTheNodeHas() throws Exception {
         assertThat(bench("storage --trials=deep --percent=0.2 --timeout=60s"))
                 .containsPattern("writes of each record \\| [2-9]\\.")
@@ -58,7 +55,6 @@ final class OwnNodesBenchIT {
     }
 
     @Test
-    @Extended
     void aConsumerGetsEveryPut() throws Exception {
         assertThat(bench("changes --rounds=1 --rate=50 --duration=1s --timeout=60s"))
                 .contains("50 of 50 were delivered");
@@ -66,7 +62,6 @@ final class OwnNodesBenchIT {
 
     /** A node with TLS and two loops stops and starts under the load of the Java SDK. */
     @Test
-    @Extended
     void aRestartFailsNoRequest() throws Exception {
         String report = bench(
                 "restart --key-count=500 --warm-up=100ms --rate=100 --quiet=1s --restarts=1 --timeout=30s"
@@ -78,7 +73,6 @@ final class OwnNodesBenchIT {
     }
 
     @Test
-    @Extended
     void scaleMeasuresEveryCase() throws Exception {
         String report =
                 bench("scale --keys 1000 --duration 100ms --warm-up 1ms --timeout 30s", Map.of("QUORATE_LOOPS", ""));
@@ -103,7 +97,6 @@ final class OwnNodesBenchIT {
 
     /** A query or a set that gives fewer than 20 values counts as a failure. */
     @Test
-    @Extended
     void typesMeasuresGroupsWithoutAFailure() throws Exception {
         String report = bench(
                 "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");

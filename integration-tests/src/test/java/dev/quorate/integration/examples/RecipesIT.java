@@ -2,7 +2,6 @@ package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands and programs of docs/recipes.md and docs/query-recipes.md against three nodes. The assertions are in {@code src/test/python}. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class RecipesIT {
     @Test
     void everyRecipeDoesWhatItsPageSays(@TempDir Path work) throws Exception {

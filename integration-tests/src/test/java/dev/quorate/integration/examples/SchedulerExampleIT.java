@@ -3,7 +3,6 @@ package dev.quorate.integration.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes {@code examples/scheduler} through signals, a pause, a killed node and wrong clocks. Each fault of a leader strikes in the middle of a run. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Extended
 final class SchedulerExampleIT {
     private static final Map<String, Integer> SECONDS_OF_JOBS = Map.of("tick", 1, "report", 3);
     private static final String REFUSAL = "deposed: the ledger has refused";

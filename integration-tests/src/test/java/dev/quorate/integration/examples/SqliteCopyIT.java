@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -45,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The program of {@code examples/sqlite-copy} and {@code kvctl watch} follow a bucket that two clients change, while they and nodes are killed and a node joins. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-@Extended
 final class SqliteCopyIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("changes.full") ? 100_000 : 3_000);
     private static final String DUMP = """

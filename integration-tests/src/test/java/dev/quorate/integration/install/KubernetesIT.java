@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import dev.quorate.cli.KvctlModel;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.sdk.ToolCache;
@@ -103,7 +102,6 @@ final class KubernetesIT {
     }
 
     @Test
-    @Extended
     void thePodsFoundAClusterRestartAndGrow() throws Exception {
         assumeTrue(
                 shell(

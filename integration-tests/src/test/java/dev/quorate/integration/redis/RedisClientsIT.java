@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauses;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -158,7 +157,6 @@ final class RedisClientsIT {
     /** The control for the next test: a key has two values if the gateways give it different buckets. */
     @Order(3)
     @Test
-    @Extended
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
         buildChecker();
         List<String> urls = List.of(independent.url(1), single.url(0));
@@ -188,7 +186,6 @@ final class RedisClientsIT {
 
     @Order(4)
     @Test
-    @Extended
     void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
         buildChecker();
         System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.certificates.Authority;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
@@ -218,7 +217,6 @@ class FoundingIT {
     }
 
     @Test
-    @Extended
     void aNodeThatLeftJoinsAsANewOneAndAnotherClusterIsFoundedLikeTheFirst() throws Exception {
         List<SeededNode> nodes = machines(3);
         SeededNode seed = nodes.get(0);
@@ -255,7 +253,6 @@ class FoundingIT {
     }
 
     @Test
-    @Extended
     void aFounderThatIsKilledAtEachStepEndsInOneCluster() throws Exception {
         List<SeededNode> nodes = machines(3);
         SeededNode founder = nodes.get(0);

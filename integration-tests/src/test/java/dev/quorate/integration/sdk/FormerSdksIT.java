@@ -1,6 +1,5 @@
 package dev.quorate.integration.sdk;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.process.FormerRelease;
 import java.io.IOException;
@@ -36,7 +35,6 @@ final class FormerSdksIT {
     }
 
     @TestFactory
-    @Extended
     Stream<DynamicTest> theSdksWithoutTypesAndTheirProgramsStillWork() throws Exception {
         FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_TYPES, folder.resolve("without-types"));
         SdkDrivers drivers = new SdkDrivers().add(", former SDK", former::sdk).add(", former program", former::program);

@@ -2,7 +2,6 @@ package dev.quorate.integration.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@Extended
 final class OwnProjectIT {
     private static final Path CHECKOUT = Path.of(System.getProperty("repository"));
     /** What this build has deployed to a folder. */

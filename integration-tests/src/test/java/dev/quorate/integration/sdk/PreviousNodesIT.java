@@ -1,6 +1,5 @@
 package dev.quorate.integration.sdk;
 
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.process.FormerRelease;
 import java.io.IOException;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@Extended
 final class PreviousNodesIT {
     private final ConformanceCluster nodes = new ConformanceCluster();
     private Path folder;

@@ -3,7 +3,6 @@ package dev.quorate.integration.sdk;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.quorate.integration.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -31,7 +30,6 @@ final class SdkMutantsIT {
     }
 
     @TestFactory
-    @Extended
     Stream<DynamicTest> go() throws Exception {
         return caught(Sdk.GO, () -> {
             Sdk.GO.succeedOrSkip("go mod download", folder, Sdk.GO.sources());

@@ -9,7 +9,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.integration.Extended;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -61,7 +60,6 @@ final class RollingUpgradeIT {
 
     /** The cluster has TLS, a user and two event loops on each node. */
     @Test
-    @Extended
     void aClusterThatTheReleaseWithoutTypesFoundedGoesForwardAndBack() throws Exception {
         String previous = FormerRelease.WITHOUT_TYPES.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
@@ -158,7 +156,6 @@ final class RollingUpgradeIT {
 
     /** From the oldest release. Afterwards the cluster gets TLS, see {@link Securing}. */
     @Test
-    @Extended
     void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
         String former = FormerRelease.OLDEST.classPath();
         Cluster cluster = Cluster.prepare(
