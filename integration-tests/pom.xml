@@ -61,12 +61,15 @@
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
             <!-- Python compiles the few modules that a test imports. pip would compile all that it installs. -->
             <PIP_COMPILE>0</PIP_COMPILE>
+            <!-- Without it, Go's cache serves only builds in the same folder, and tests build in temporary ones. -->
+            <GOFLAGS>-trimpath</GOFLAGS>
           </environmentVariables>
           <systemPropertyVariables>
             <!-- The server's and kvctl's are both on the class path. -->
             <slf4j.provider>ch.qos.logback.classic.spi.LogbackServiceProvider</slf4j.provider>
             <slf4j.internal.verbosity>WARN</slf4j.internal.verbosity>
             <repository>${maven.multiModuleProjectDirectory}</repository>
+            <test.quick.start>${test.quick.start}</test.quick.start>
             <grpc.oldest>${grpc.oldest}</grpc.oldest>
             <protobuf.oldest>${protobuf.oldest}</protobuf.oldest>
             <spring-boot.version>${spring-boot.version}</spring-boot.version>

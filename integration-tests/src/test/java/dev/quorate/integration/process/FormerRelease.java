@@ -113,8 +113,12 @@ public enum FormerRelease {
     }
 
     private static void run(Path directory, String... command) throws IOException, InterruptedException {
-        Programs.Ended ended = Programs.run(
-                List.of(command), Map.of("JAVA_HOME", System.getProperty("java.home")), directory, PATIENCE);
+        Map<String, String> variables = Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "MAVEN_OPTS",
+                System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1");
+        Programs.Ended ended = Programs.run(List.of(command), variables, directory, PATIENCE);
         assertThat(ended.exitCode()).as("exit code of %s", ended).isZero();
     }
 }

@@ -29,6 +29,12 @@ public final class Programs {
             .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
             .collect(Collectors.joining(File.pathSeparator));
 
+    /** Options that only save time. The root {@code pom.xml} explains them. */
+    private static final List<String> QUICK_START = Stream.of(
+                    System.getProperty("test.quick.start", "").split(" "))
+            .filter(option -> !option.isEmpty())
+            .toList();
+
     private Programs() {}
 
     /** Exit code and output of a program. */
@@ -82,6 +88,7 @@ public final class Programs {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xshare:auto"));
+        command.addAll(QUICK_START);
         command.addAll(flags);
         command.addAll(List.of("-Dslf4j.provider=" + logging, "-Dslf4j.internal.verbosity=WARN"));
         command.addAll(List.of("-cp", classPath, main));

@@ -7,7 +7,7 @@ final class GoSdkIT extends SdkPackageChecks {
         super(Sdk.GO);
     }
 
-    /** The caches of Go and of its linter serve only the same paths again. The script writes nothing but {@code bin}, which git ignores. */
+    /** The script writes nothing but {@code bin}, which git ignores. */
     @Override
     Path prepareCheck(Path work) {
         return Sdk.GO.sources();
