@@ -16,9 +16,11 @@ import dev.quorate.server.app.NodeProcess;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each means of talking to the world has one package that knows it, so that it can change alone. */
+@Tag("full")
 class ArchitectureTest {
     private static final String SERVER = "dev.quorate.server";
 

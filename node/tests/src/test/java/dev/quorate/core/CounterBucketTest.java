@@ -16,6 +16,7 @@ import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CounterBucketTest {
@@ -123,6 +124,7 @@ class CounterBucketTest {
     }
 
     @Test
+    @Tag("full")
     void aFullCounterOpensNoShareUntilItIsFolded() {
         for (int i = 0; i < CounterRules.MAX_SHARES; i++) {
             world.restart(world.b);

@@ -30,9 +30,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rule without findings may check nothing, so each kind of trap is triggered once here. */
+@Tag("full")
 class DeterminismTrapsTest {
     @Test
     void findsEveryTrap() {

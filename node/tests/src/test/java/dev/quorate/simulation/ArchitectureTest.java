@@ -11,11 +11,13 @@ import dev.quorate.core.DeterminismTraps;
 import dev.quorate.core.ShippedClasses;
 import dev.quorate.simulation.check.History;
 import dev.quorate.simulation.check.HistoryChecker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** A run may depend only on its seed. Only the command that runs many seeds uses real time and threads. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class ArchitectureTest {
     /** Not static, so that its memory is free again after this class. */
     private final JavaClasses shipped = ShippedClasses.beside(Simulation.class);

@@ -13,6 +13,7 @@ import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class GrowthSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void withoutFaultsNoRequestFails(GrowthPlans.GrowthShape shape) {
         RunReport report = Simulation.run(GrowthPlans.withoutFaults(1, shape), new Subject());
 

@@ -7,6 +7,7 @@ import dev.quorate.simulation.world.Subject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ class SimCommandTest {
 
     @ParameterizedTest
     @MethodSource("commands")
+    @Tag("full")
     void theReplayCommandRepeatsTheRun(SweepCommand command) {
         Plan plan = command.plan(2);
         String replay = command.replay(plan);
@@ -35,6 +37,7 @@ class SimCommandTest {
 
     @ParameterizedTest
     @CsvSource({"links, link_sent_records_total", "lifecycle, tombstones_collected_total"})
+    @Tag("full")
     void aSweepPrintsTheCountersOfItsSubject(String command, String counter) {
         assertThat(sim(command + " --seeds 1 --from 3")).isZero();
         assertThat(out.toString()).containsPattern("^seeds +1\n").containsPattern(counter + " +[1-9]");

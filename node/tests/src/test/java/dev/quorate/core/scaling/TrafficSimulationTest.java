@@ -129,6 +129,7 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void followsTheWaveWhenSlotsAreLarge() {
         assertThat(run("large slots", 1, TrafficSimulationTest::wave, week -> week.slotsPerTick = 1)
                         .lateMinutes())

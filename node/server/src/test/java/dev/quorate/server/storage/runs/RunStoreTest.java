@@ -124,6 +124,8 @@ class RunStoreTest {
                                 .get(0)
                                 .value())
                         .isBetween(least, Bytes.utf8("2"));
+                // The readers must not take the cores from the merges that they wait for.
+                Thread.yield();
             });
         }
     }
