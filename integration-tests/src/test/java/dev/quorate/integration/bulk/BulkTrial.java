@@ -26,7 +26,7 @@ final class BulkTrial {
     private static final boolean ALL_PAIRS = Boolean.getBoolean("bulk.full");
 
     private static final int W = 2;
-    /** The throttles stretch each first run beyond this. Only a test that stalls as long comes too late to interrupt it. */
+    /** The throttles stretch each first run beyond this. A run that succeeds sooner has taken its interrupt, or the loss of the node, for its end. */
     private static final Duration SHORTEST_RUN = Duration.ofSeconds(20);
 
     private static final String FEW_KEYS = " --rate " + Math.max(1, KEYS / 60);
@@ -200,10 +200,14 @@ final class BulkTrial {
     private List<Job> interrupt(List<Job> jobs, ClusterNode victim, List<Filling> watched) throws Exception {
         cluster.restartAsProcess(victim);
         Map<Job, Ended> ends = new ConcurrentHashMap<>();
+        Map<Job, Duration> durations = new ConcurrentHashMap<>();
         List<Thread> runs = jobs.stream()
-                .map(job -> new Thread(() -> ends.put(job, data.kvctl(job.command() + job.throttle()))))
+                .map(job -> new Thread(() -> {
+                    long beganNanos = System.nanoTime();
+                    ends.put(job, data.kvctl(job.command() + job.throttle()));
+                    durations.put(job, Duration.ofNanos(System.nanoTime() - beganNanos));
+                }))
                 .toList();
-        long startNanos = System.nanoTime();
         runs.forEach(Thread::start);
         try {
             for (Job job : jobs) {
@@ -224,9 +228,11 @@ final class BulkTrial {
         }
         List<Job> unfinished =
                 jobs.stream().filter(job -> ends.get(job).exitCode() != 0).toList();
-        if (System.nanoTime() - startNanos < SHORTEST_RUN.toNanos()) {
-            assertThat(unfinished).as("%s; %s", ends.values(), replay).isEqualTo(jobs);
-        }
+        assertThat(jobs)
+                .filteredOn(job -> !unfinished.contains(job))
+                .allSatisfy(job -> assertThat(durations.get(job))
+                        .as("the time until the success of %s; %s", ends.get(job), replay)
+                        .isGreaterThanOrEqualTo(SHORTEST_RUN));
         return unfinished;
     }
 

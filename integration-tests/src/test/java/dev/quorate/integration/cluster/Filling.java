@@ -2,6 +2,7 @@ package dev.quorate.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -9,9 +10,11 @@ import dev.quorate.sdk.WriteOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /** Writes additional data, which the load does not use. */
@@ -33,22 +36,26 @@ public final class Filling {
     public static void write(String test, Cluster cluster, List<String> keys, String value) {
         long began = System.nanoTime();
         Semaphore room = new Semaphore(MOST_IN_FLIGHT);
-        AtomicReference<Throwable> problem = new AtomicReference<>();
+        Map<String, Throwable> failures = new ConcurrentHashMap<>();
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (String key : keys) {
                 room.acquireUninterruptibly();
                 CompletableFuture<Void> written = bucket.putAsync(key.getBytes(StandardCharsets.UTF_8), value, PATIENT)
                         .handle((done, failure) -> {
-                            problem.compareAndSet(null, failure);
+                            if (failure != null) {
+                                failures.put(
+                                        key, failure instanceof CompletionException ? failure.getCause() : failure);
+                            }
                             room.release();
                             return null;
                         });
                 assertThat(written).isNotCompletedExceptionally();
             }
             room.acquireUninterruptibly(MOST_IN_FLIGHT);
+            assertThat(failures.values()).as("failures of writes").allMatch(Starvation::explains);
+            failures.keySet().forEach(key -> Starvation.outlast(() -> bucket.put(key, value, PATIENT)));
         }
-        assertThat(problem.get()).as("failure of a write").isNull();
         System.out.printf(
                 "%s: %d keys of %d bytes written in %.1f s%n",
                 test, keys.size(), value.length(), (System.nanoTime() - began) / 1e9);

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node that is started with seeds and no file. It has a loopback address of its own, so it can use the default ports as on a machine of its own. */
 public final class SeededNode {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
     private static final Pattern READY = Pattern.compile("kvnode (n[0-9]+) ready");
 
     public final String host;
@@ -75,7 +75,7 @@ public final class SeededNode {
     }
 
     public void awaitLine(String part) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(log()).contains(part));
+        await().untilAsserted(() -> assertThat(log()).contains(part));
     }
 
     /** Returns its id. */
@@ -127,7 +127,7 @@ public final class SeededNode {
     }
 
     public int awaitEnd() throws InterruptedException {
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .as(this::log)
                 .isTrue();
         return process.exitValue();

@@ -9,13 +9,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.process.Orphans;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 
 /** One tab of a headless Chromium, over its DevTools protocol. */
 final class Browser implements AutoCloseable, WebSocket.Listener {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Exceptions of scripts, and what the page's policy has blocked. */
     final List<String> errors = new CopyOnWriteArrayList<>();
@@ -74,7 +73,6 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         this.process = process;
         Orphans.started(process);
         List<String> portAndPath = await("Chromium listens")
-                .atMost(PATIENCE)
                 .ignoreException(java.nio.file.NoSuchFileException.class)
                 .until(() -> Files.readAllLines(profile.resolve("DevToolsActivePort")), lines -> lines.size() == 2);
         socket = HttpClient.newHttpClient()
@@ -145,7 +143,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         }
         socket.sendText(request.toString(), true).join();
         JsonObject answer =
-                answered.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+                answered.orTimeout(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
         assertThat(answer.has("result")).as("%s: %s", method, answer).isTrue();
         return answer.getAsJsonObject("result");
     }
@@ -172,8 +170,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         List<ProcessHandle> helpers = process.descendants().toList();
         process.destroyForcibly().onExit().join();
         helpers.forEach(ProcessHandle::destroyForcibly);
-        await().atMost(PATIENCE)
-                .until(() -> helpers.stream()
-                        .allMatch(helper -> helper.info().command().isEmpty()));
+        await().until(() ->
+                helpers.stream().allMatch(helper -> helper.info().command().isEmpty()));
     }
 }

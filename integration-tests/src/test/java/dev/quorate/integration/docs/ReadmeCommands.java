@@ -3,6 +3,7 @@ package dev.quorate.integration.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.process.ThisRelease;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,9 @@ public record ReadmeCommands(List<Step> steps) {
             Pattern.compile("^```console\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
     private static final String PROMPT = "$ ";
     private static final String ANYTHING = "...";
+
+    /** By default these commands give up after a minute, which a starved machine can exceed. */
+    private static final Pattern START_OF_NODES = Pattern.compile("kvctl dev (up|start|add)\\b");
 
     /** One command of the README and its expected output. */
     record Step(String command, List<String> output) {
@@ -77,7 +81,10 @@ public record ReadmeCommands(List<Step> steps) {
     public String script(String kvctl) {
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < steps.size(); i++) {
-            String command = steps.get(i).command().replace("./kvctl", kvctl);
+            String command = START_OF_NODES
+                    .matcher(steps.get(i).command())
+                    .replaceAll("$0 --wait " + Patience.LIMIT.toSeconds() + "s")
+                    .replace("./kvctl", kvctl);
             script.append("code=0; { %s\n} >%d.out 2>&1 || code=$?; echo $code >%d.code\n".formatted(command, i, i));
         }
         return script.toString();

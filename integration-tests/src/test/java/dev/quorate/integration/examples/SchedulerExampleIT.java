@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SchedulerExampleIT {
     private static final Map<String, Integer> SECONDS_OF_JOBS = Map.of("tick", 1, "report", 3);
-    private static final String REFUSAL = "deposed: the ledger has refused";
 
     /** A poll reads a log or starts a process. */
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
@@ -99,7 +98,8 @@ final class SchedulerExampleIT {
             assertThat(candidate.waitFor()).isZero();
         }
         assertEachRunHasOneResult(addedSeconds, endSeconds);
-        assertThat(schedulers.log()).contains(REFUSAL);
+        assertThat(schedulers.log()).contains("deposed: ");
+        assertThat(schedulers.recordLate(schedulers.results().get(0).fence())).contains("the ledger has refused");
     }
 
     private void stopTheLeader() throws Exception {
@@ -125,19 +125,18 @@ final class SchedulerExampleIT {
     }
 
     /**
-     * Its job ends meanwhile, so it wakes up with a result for a run that its successor has repeated. If it notices the loss of its lease first, the ledger
-     * is not asked, and the next leader is paused.
+     * Its job ends meanwhile, so it wakes up with a result for a run that its successor has repeated. If it notices the loss of its lease first, it drops
+     * that result by itself.
      */
     private void pauseTheLeader() throws Exception {
-        while (!schedulers.log().contains(REFUSAL)) {
-            Process leader = leaderInARun();
-            long terms = schedulers.timesOnStandby(leader);
-            Signals.send("STOP", leader.toHandle());
-            schedulers.letRunsEnd();
-            awaitProgress();
-            Signals.send("CONT", leader.toHandle());
-            await("the end of its term").until(() -> schedulers.timesOnStandby(leader) > terms);
-        }
+
+        Process leader = leaderInARun();
+        long terms = schedulers.timesOnStandby(leader);
+        Signals.send("STOP", leader.toHandle());
+        schedulers.letRunsEnd();
+        awaitProgress();
+        Signals.send("CONT", leader.toHandle());
+        await("the end of its term").until(() -> schedulers.timesOnStandby(leader) > terms);
     }
 
     /** The first owner of a key decides its expiry, and these two keys give the lease and the time. */

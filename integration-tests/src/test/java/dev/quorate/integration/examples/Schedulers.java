@@ -31,6 +31,16 @@ final class Schedulers implements AutoCloseable {
                 print(*row)
             """;
 
+    private static final String LATE_RESULT = """
+            import sys
+            sys.path.insert(0, sys.argv[1])
+            from ledger import DeposedError, Ledger, Run
+            try:
+                Ledger("runs.db").record(int(sys.argv[2]), Run("late", 1, 0, b""))
+            except DeposedError as error:
+                print(error)
+            """;
+
     /** One execution of a job under one leader. */
     record Attempt(String job, long dueSeconds, long fence) {}
 
@@ -133,6 +143,12 @@ final class Schedulers implements AutoCloseable {
                 .lines()
                 .map(Schedulers::attempt)
                 .toList();
+    }
+
+    /** Offers the ledger a result under that fence, and returns its objection. */
+    String recordLate(long fence) throws IOException, InterruptedException {
+        String example = Sdk.REPOSITORY.resolve("examples/scheduler").toString();
+        return output(List.of(python(), "-c", LATE_RESULT, example, Long.toString(fence)));
     }
 
     private static Attempt attempt(String line) {

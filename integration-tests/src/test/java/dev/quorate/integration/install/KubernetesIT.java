@@ -10,6 +10,7 @@ import dev.quorate.cli.KvctlModel;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.sdk.ToolCache;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +124,15 @@ final class KubernetesIT {
                 assertThat(pods.probe(pod, "livenessProbe")).isEqualTo("200");
                 assertThat(pods.probe(pod, "readinessProbe")).isEqualTo("503");
             }
-            assertThat(pods.exec("quorate-0", "kvctl", "cluster", "init", "--nodes", "3"))
+            assertThat(pods.exec(
+                            "quorate-0",
+                            "kvctl",
+                            "cluster",
+                            "init",
+                            "--nodes",
+                            "3",
+                            "--wait",
+                            Patience.LIMIT.toSeconds() + "s"))
                     .contains(manifests.hostName("quorate-2") + ":7401");
             FIRST.forEach(pod -> awaitProbe(pods, pod, "readinessProbe"));
             pods.exec(

@@ -226,7 +226,7 @@ class FoundingIT {
         seed.start(token, "--seeds", seed.host);
         leaver.start(token, "--seeds", seed.host);
         west.start(token, "--seeds", west.host);
-        succeeds(seed, "cluster init --nodes 2 --replicas 1 --slots 4");
+        succeeds(seed, "cluster init --nodes 2 --replicas 1 --slots 4 --wait " + PATIENT);
         assertThat(leaver.awaitReady()).as("a founder that is no seed").isEqualTo("n2");
         succeeds(seed, "bucket create carts");
         succeeds(seed, "put k v --bucket carts");
