@@ -137,6 +137,12 @@ public final class Cluster implements AutoCloseable {
         restartWith(node, Programs.THIS_RELEASE);
     }
 
+    /** Restarts a node with this release in this JVM, for a test that needs its process no more. */
+    public void restartInThisJvm(ClusterNode node) throws IOException, InterruptedException {
+        node.moveIntoThisJvm();
+        restartWith(node, Programs.THIS_RELEASE);
+    }
+
     /** Raises the level, and waits until all nodes have it. */
     public void upgrade() {
         int level = Changes.ask(node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()))

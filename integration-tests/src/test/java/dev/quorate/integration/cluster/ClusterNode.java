@@ -128,6 +128,10 @@ public final class ClusterNode {
         launcher = List.of(command);
     }
 
+    public boolean hasLauncher() {
+        return !launcher.isEmpty();
+    }
+
     /** Later starts run that release: {@link FormerRelease#classPath} or {@link Programs#THIS_RELEASE}. */
     public void install(String classPath) {
         if (!classPath.equals(Programs.THIS_RELEASE)) {

@@ -13,7 +13,6 @@ import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
-import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
@@ -132,7 +131,7 @@ final class DatacentersIT {
             Changes.Ring first = Changes.ring(cluster.node(1));
 
             for (ClusterNode node : cluster.nodes()) {
-                cluster.restartWith(node, Programs.THIS_RELEASE);
+                cluster.restartInThisJvm(node);
                 assertThat(Changes.ring(node)).isEqualTo(first);
             }
             hasAll(cluster, keys);

@@ -11,7 +11,6 @@ import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
 import dev.quorate.integration.process.FormerRelease;
-import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -227,10 +226,11 @@ final class LinkedClustersIT {
         east.succeeds("repair", "status");
         Complaints.assertComplains(east.kvctl("cluster", "upgrade", "--yes"), 6, "runs an earlier release");
         for (ClusterNode node : east.cluster().nodes()) {
-            node.stop();
-            node.install(Programs.THIS_RELEASE);
-            node.start();
-            east.cluster().awaitReady();
+            if (FULL) {
+                east.cluster().restartAsProcess(node);
+            } else {
+                east.cluster().restartInThisJvm(node);
+            }
         }
         assertThat(east.succeeds("cluster", "status")).contains("level 1", "kvctl cluster upgrade");
         east.succeeds("cluster", "upgrade", "--yes");

@@ -122,6 +122,7 @@ final class SessionsExampleIT {
             shopWhile("all nodes run", shoppers, shop);
             cluster.node(2).kill();
             shopWhile("a node is down", shoppers, shop);
+            cluster.node(2).moveIntoThisJvm();
             cluster.node(2).start();
             cluster.awaitReady();
             shopWhile("the node is back", shoppers, shop);

@@ -85,6 +85,7 @@ final class SqliteCopyIT {
                 changes.join();
                 startBoth();
                 change(KEYS / 10).join();
+                cluster.node(node).moveIntoThisJvm();
                 cluster.node(node).start();
                 cluster.awaitReady();
             }

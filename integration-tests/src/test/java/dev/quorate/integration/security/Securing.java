@@ -9,7 +9,6 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
-import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
@@ -54,8 +53,8 @@ public final class Securing {
         copyAuthority();
         for (ClusterNode node : cluster.nodes()) {
             trial.phase(node.id() + " gets TLS");
-            cluster.configure(node.number(), cluster.plan().withSettings("tls: {ca: ca.pem}\n"));
-            cluster.restartWith(node, Programs.THIS_RELEASE);
+            cluster.configure(node.number(), cluster.plan().withSettings("loops: 2\ntls: {ca: ca.pem}\n"));
+            cluster.restartInThisJvm(node);
             node.askedWith(folder.resolve("ca.pem"));
             trial.goOnFor(OPERATIONS);
         }

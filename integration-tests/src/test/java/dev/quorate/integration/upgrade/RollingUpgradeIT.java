@@ -275,6 +275,11 @@ final class RollingUpgradeIT {
 
     private static void replace(Trial trial, ClusterNode node, String release) throws Exception {
         trial.phase(node.id() + (release.equals(Programs.THIS_RELEASE) ? " gets this release" : " goes back"));
+        if (release.equals(Programs.THIS_RELEASE) && !node.hasLauncher()) {
+            node.moveIntoThisJvm();
+        } else {
+            node.moveIntoAProcess();
+        }
         trial.cluster().restartWith(node, release);
         trial.goOnFor(OPERATIONS);
     }
