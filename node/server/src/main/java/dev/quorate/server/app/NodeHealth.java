@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The node's state in gRPC's health service, the same on all its ports. Load balancers ask for the usual names, which say whether the node serves.
- * {@link #READY} also requires that the node answers reads of all its slots, and is no voter that is still recovering its votes. A rolling restart waits for that before it stops the next node,
+ * {@link #READY} also requires that the node listens on all its ports, answers reads of all its slots, and is no voter that is still recovering its votes. A rolling restart waits for that before it stops the next node,
  * since too few replicas or voters may be left otherwise. A node that is not ready still takes writes and coordinates reads, so load balancers must not ask for {@link #READY}.
  */
 final class NodeHealth {
@@ -40,6 +40,7 @@ final class NodeHealth {
     private final Loops loops;
     private final NodeCore core;
     private final BooleanSupplier serves;
+    private boolean portsAreOpen;
     private boolean answersAllReads;
     private boolean saidServing;
     private boolean saidReady;
@@ -57,7 +58,7 @@ final class NodeHealth {
 
     /** The state of {@link #READY}, for probes on the monitoring port. */
     boolean isReady() {
-        return isServing() && answersAllReads && !core.recoversVotes();
+        return isServing() && portsAreOpen && answersAllReads && !core.recoversVotes();
     }
 
     boolean isServing() {
@@ -77,6 +78,14 @@ final class NodeHealth {
     CompletionStage<Void> start() {
         CompletableFuture<Void> said = new CompletableFuture<>();
         look(() -> said.complete(null));
+        return said;
+    }
+
+    /** The ports open one after the other, and a caller that finds the node ready at one may use any other. Completes when all loops know it. */
+    CompletionStage<Void> portsOpened() {
+        portsAreOpen = true;
+        CompletableFuture<Void> said = new CompletableFuture<>();
+        publish(serves.getAsBoolean(), isReady(), () -> said.complete(null));
         return said;
     }
 

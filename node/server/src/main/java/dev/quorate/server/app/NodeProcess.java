@@ -261,8 +261,9 @@ public final class NodeProcess implements AutoCloseable {
                 }
             }));
 
+            List<BindableService> forAdmins = adminServices(cluster, addressBook);
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
-            this.admin = listeners.admin(adminServices(cluster, addressBook));
+            this.admin = listeners.admin(forAdmins);
             undo.push(admin::shutdownNow);
             // With port 0 the addresses are known only once the sockets are bound.
             addressBook.bound(clients.get(0).getPort(), peers.get(0).getPort(), admin.getPort());
@@ -270,6 +271,7 @@ public final class NodeProcess implements AutoCloseable {
             if (metricsListener != null) {
                 monitoring.serveOn(metricsListener, health);
             }
+            await("report that it is ready", health::portsOpened);
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             // A pending interrupt would end the waits below, and leave the storage open.
             boolean interrupted = Thread.interrupted();
