@@ -22,7 +22,8 @@ type QueryOptions struct {
 	Reverse bool
 	// Limit is the most keys that the query yields, over all its pages.
 	Limit int
-	// KeysOnly leaves out values and contexts. [Versioned.Value] then returns an error.
+	// KeysOnly leaves out values and contexts. [Versioned.Value] then returns an error, and so does a
+	// write with the entry's Context.
 	KeysOnly bool
 	// PageSize is the most keys that one request fetches. The default and the maximum are 1000.
 	PageSize int

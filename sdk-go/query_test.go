@@ -108,3 +108,24 @@ func TestDeleteRangeUsesTheContextsOfTheQueryAndReadsAPartialKeyAgain(t *testing
 	}
 	expectRequests(t, deletes, "listed", "read")
 }
+
+func TestTheContextOfAKeyAloneServesNoWrite(t *testing.T) {
+	node := fakeNode{describe: withSeparator}
+	node.query = func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error) {
+		return &kvpb.QueryResponse{Entries: []*kvpb.ScanResponse_Entry{{Key: []byte("a/1")}}}, nil
+	}
+	node.perform = func(_ *kvpb.PipelineRequest_Operation, answer *kvpb.PipelineResponse_Outcome) {
+		t.Error("a write was sent")
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Delete{Delete: &kvpb.DeleteResponse{}}
+	}
+	bucket := node.start(t, Config{})
+
+	var job Versioned[string]
+	for entry, err := range bucket.Query(t.Context(), "a/", QueryOptions{KeysOnly: true}) {
+		noError(t, err)
+		job = entry
+	}
+	claim := bucket.With(Options{Context: job.Context})
+	expectRefusal(t, claim.Delete(t.Context(), "a/1"), ReasonRequestInvalid)
+	expectRefusal(t, claim.Put(t.Context(), "a/1", "mine"), ReasonRequestInvalid)
+}

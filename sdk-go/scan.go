@@ -15,7 +15,8 @@ type ScanOptions struct {
 	// Prefix limits the scan to the keys that begin with these bytes. The nodes still read the whole bucket,
 	// unless the prefix contains the bucket's separator.
 	Prefix string
-	// KeysOnly leaves out values and contexts. [Versioned.Value] then returns an error.
+	// KeysOnly leaves out values and contexts. [Versioned.Value] then returns an error, and so does a
+	// write with the entry's Context.
 	KeysOnly bool
 	// PageSize is the most keys that one request fetches. The default and the maximum are 1000.
 	PageSize int

@@ -72,10 +72,16 @@ func newVersioned[T any](codec Codec[T], key string, r record) Versioned[T] {
 	return Versioned[T]{Key: key, Context: r.GetContext(), Partial: r.GetPartial(), codec: codec, siblings: siblings}
 }
 
+// keysOnlyContext stands for the context that a scan or query with KeysOnly has not fetched. An empty one
+// would make a write unconditional, whereas SDKs and nodes refuse this one.
+const keysOnlyContext = "keys-only"
+
 // newEntry returns an entry of a scan or a query.
 func newEntry[T any](codec Codec[T], entry *kvpb.ScanResponse_Entry, keyOnly bool) Versioned[T] {
 	v := newVersioned(codec, string(entry.GetKey()), entry)
-	v.keyOnly = keyOnly
+	if keyOnly {
+		v.keyOnly, v.Context = true, []byte(keysOnlyContext)
+	}
 	return v
 }
 

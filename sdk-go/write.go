@@ -77,6 +77,10 @@ func (b Bucket[T]) delete(ctx context.Context, key string) (writeResponse, error
 }
 
 func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error) {
+	if string(m.context) == keysOnlyContext {
+		return nil, invalidRequest(m.key, "a scan or query with KeysOnly has no contexts; nothing was written; "+
+			"read the key, or omit that option")
+	}
 	if m.context != nil && len(m.context) == 0 && !b.options.IfAbsent {
 		if err := b.checkEmptyContext(ctx, m.key); err != nil {
 			return nil, err

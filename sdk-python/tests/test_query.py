@@ -44,6 +44,13 @@ class QueryTest(unittest.TestCase):
         self.bucket.delete_many(entry.key for entry in self.bucket.query("a/", keys_only=True))
         self.assertEqual([(write.key, write.context) for write in self.node.writes], [(b"a/\xff", b"")])
 
+    def test_the_context_of_a_key_alone_serves_no_write(self) -> None:
+        self.node.pages = [page(b"a/1")]
+        job = next(self.bucket.query("a/", keys_only=True))
+        self.assertRaisesRegex(quorate.QuorateError, "keys_only", self.bucket.delete, job.key, context=job.context)
+        self.assertRaisesRegex(quorate.QuorateError, "keys_only", self.bucket.put, job.key, "mine", context=job.context)
+        self.assertEqual(self.node.writes, [])
+
     def test_delete_range_uses_the_contexts_of_the_query_and_reads_a_partial_key_again(self) -> None:
         self.node.pages = [page(b"a/1", resume_after=b"a/1"), page(b"a/\xff", partial=True)]
         self.node.before_answer = lambda _: self.node.hold(b"a/\xff", b"\xff")

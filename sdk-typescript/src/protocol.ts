@@ -4,6 +4,9 @@ import type * as kv from './generated/quorate/kv/v1/kv_service.js';
 import type { GetTopologyRequest, GetTopologyResponse } from './generated/quorate/kv/v1/topology_service.js';
 
 export const EMPTY: Buffer = Buffer.alloc(0);
+
+/** Stands for the context that a listing with `keysOnly` has not fetched. An empty one would mean an absent key. */
+export const KEYS_ONLY_CONTEXT: Buffer = Buffer.from('keys-only');
 const ITEM_HEADER_BYTES = 4;
 
 export type WriteRequest =

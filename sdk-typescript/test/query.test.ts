@@ -42,6 +42,17 @@ void test('a query with a wrong or unknown option sends nothing', async (context
   assert.deepEqual(node.queries, []);
 });
 
+void test('the context of a key alone serves no write', async (context) => {
+  const { node, bucket, writes } = await grouped(context);
+  node.pages = [page(['a/1'], '')];
+  const job = await bucket.query('a/', { keysOnly: true }).next();
+  assert.ok(!job.done);
+  const claim = { context: job.value.context };
+  await assert.rejects(bucket.delete('a/1', claim), /keysOnly has no contexts/);
+  await assert.rejects(bucket.put('a/1', 'mine', claim), /keysOnly has no contexts/);
+  assert.deepEqual(writes, []);
+});
+
 void test('a node that does not know queries is not asked again', async (context) => {
   const { node, bucket } = await grouped(context);
   await assert.rejects(bucket.query('a/').next(), { reason: 'NOT_BUILT', message: /does not know this call/ });

@@ -13,6 +13,9 @@ from ._keys import Key, key_bytes, key_text
 
 V = TypeVar("V")
 
+# Stands for the context that a scan or query with `keys_only` has not fetched. An empty one would claim that the key was absent.
+KEYS_ONLY_CONTEXT = b"keys-only"
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Report:
@@ -167,7 +170,7 @@ class KeyOnly(Versioned[T]):
 
 def to_entry(codec: Codec[T] | Merged[T], entry: "pb.ScanResponse.Entry", *, keys_only: bool) -> Versioned[T]:
     if keys_only:
-        return KeyOnly(codec, key_text(entry.key), (), b"", partial=False)
+        return KeyOnly(codec, key_text(entry.key), (), KEYS_ONLY_CONTEXT, partial=False)
     return Versioned(codec, key_text(entry.key), entry.siblings, entry.context, entry.partial)
 
 

@@ -5,6 +5,7 @@ from typing import NamedTuple
 from . import _messages as pb
 from ._call import Call, Target
 from ._errors import QuorateError
+from ._results import KEYS_ONLY_CONTEXT
 from ._ring import BucketType
 from ._session import Session
 
@@ -45,6 +46,9 @@ async def read_for(demand: Demand, session: Session, get: Call[pb.GetResponse]) 
 
 async def resolve_empty_context(session: Session, target: Target) -> None:
     """An empty context means `if_absent` in a linearizable bucket. Elsewhere it is refused, since nodes would take it for none."""
+    if target.options.get("context") == KEYS_ONLY_CONTEXT:
+        message = "a scan or query with keys_only reads no contexts; nothing was written; omit it, or read this key"
+        raise target.error("REQUEST_INVALID", message)
     if target.options.get("context") != b"" or target.options.get("if_absent"):
         return
     if session.state.ring.types.get(target.bucket) is not BucketType.LINEARIZABLE:

@@ -4,6 +4,7 @@ import { invalidRequest } from '../errors.js';
 import { refuseTouch } from '../expiry.js';
 import type { ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
 import { warnOfWriteOptions } from '../options.js';
+import { KEYS_ONLY_CONTEXT } from '../protocol.js';
 import type { Scope } from '../scope.js';
 import { Versioned } from '../versioned.js';
 
@@ -21,5 +22,6 @@ export function listed<T>(
   { keysOnly }: { keysOnly?: boolean },
 ): Versioned<T> {
   const keyBytes = Buffer.from(key);
-  return new Versioned(codec, keyBytes.toString(), siblings, context, partial, { keyBytes, keysOnly });
+  const seen = keysOnly ? Buffer.from(KEYS_ONLY_CONTEXT) : context;
+  return new Versioned(codec, keyBytes.toString(), siblings, seen, partial, { keyBytes, keysOnly });
 }

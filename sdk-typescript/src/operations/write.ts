@@ -1,7 +1,7 @@
 import { PUTS } from '../combinations.js';
 import { invalidRequest, refused } from '../errors.js';
 import { refuseTouch } from '../expiry.js';
-import { EMPTY } from '../protocol.js';
+import { EMPTY, KEYS_ONLY_CONTEXT } from '../protocol.js';
 import type { WriteResult } from '../results.js';
 import type { Scope } from '../scope.js';
 import type { Store } from '../store.js';
@@ -11,6 +11,10 @@ import { create } from './create.js';
 export function write(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {
   const { context, ifAbsent, ifCurrent, keepTtl } = scope.options;
   refuseTouch(scope);
+  if (context && KEYS_ONLY_CONTEXT.equals(context)) {
+    const problem = 'a scan or query with keysOnly has no contexts';
+    throw invalidRequest(`${problem}; nothing was written; omit it, or read the key`, scope.key);
+  }
   if (value && !context && !ifAbsent && !ifCurrent && !keepTtl) {
     return store.inLaneCombined(scope, 'put', PUTS, { store, value }, () => replace(store, scope, value));
   }
