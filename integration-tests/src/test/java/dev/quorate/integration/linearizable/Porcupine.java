@@ -48,7 +48,7 @@ public final class Porcupine implements AutoCloseable {
     }
 
     /** From now on the clients make at most so many operations a second. */
-    void pace(int rate) throws IOException {
+    public void pace(int rate) throws IOException {
         JsonObject step = new JsonObject();
         step.addProperty("rate", rate);
         clients.perform(step);

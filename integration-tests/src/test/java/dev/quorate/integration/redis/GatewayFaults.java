@@ -23,6 +23,9 @@ final class GatewayFaults {
     /** A poll asks another process. */
     static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
 
+    /** Operations a second. */
+    static final int RATE = 600;
+
     private static final int OPERATIONS_PER_FAULT = 400;
 
     private final Random random = new Random(Trial.SEED);
@@ -112,10 +115,13 @@ final class GatewayFaults {
         gateway.kill();
         node.kill();
         goOn("a gateway and " + node.id() + " are killed");
+        // The clients would take the processor from the two that start.
+        clients.pace(RATE / 6);
         node.start();
         gateway.start(DEADLINE);
         gateway.awaitServing();
         cluster.awaitReady();
+        clients.pace(RATE);
         goOn("both are back");
     }
 

@@ -160,7 +160,7 @@ final class RedisClientsIT {
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
         buildChecker();
         List<String> urls = List.of(independent.url(1), single.url(0));
-        try (Porcupine clients = new Porcupine(folder, "-redis -rate 600 -prefix apart-")) {
+        try (Porcupine clients = new Porcupine(folder, "-redis -prefix apart- -rate " + GatewayFaults.RATE)) {
             for (ProxiedGateway gateway : GATEWAYS) {
                 long steps = gateway.metrics().value("steps_total") + 100;
                 long answered = clients.progress(urls).answered() + 200;
@@ -190,7 +190,7 @@ final class RedisClientsIT {
         buildChecker();
         System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);
         restartGateways(GatewayFaults.DEADLINE);
-        try (Porcupine clients = new Porcupine(folder, "-redis -rate 600")) {
+        try (Porcupine clients = new Porcupine(folder, "-redis -rate " + GatewayFaults.RATE)) {
             GatewayFaults faults = new GatewayFaults(cluster, GATEWAYS, clients);
             for (int round = 0; round < (FULL ? 10 : 1); round++) {
                 faults.causeEach();
