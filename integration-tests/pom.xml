@@ -57,6 +57,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
+          <!-- The same on every machine. The long classes of upgrade, sdk and redis come early, so that none runs alone at the end. -->
+          <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
             <!-- Python compiles the few modules that a test imports. pip would compile all that it installs. -->
