@@ -301,18 +301,6 @@ tests:
             exp_annotations:
               summary: A certificate of a expires soon, or its new files cannot be used.
               next: kvctl cluster status
-  - interval: 4m
-    input_series:
-      - {series: 'quorate_ring_levels_behind{job="quorate", instance="a"}', values: 1x2600}
-    alert_rule_test:
-      - {alertname: QuorateUpgradeUnfinished, eval_time: 167h}
-      - alertname: QuorateUpgradeUnfinished
-        eval_time: 169h
-        exp_alerts:
-          - exp_labels: {job: quorate, severity: warning}
-            exp_annotations:
-              summary: All nodes have run a newer release for a week, and its features are still off.
-              next: kvctl cluster upgrade
   - interval: 1m
     input_series:
       - {series: 'quorate_tombstones_waiting_seconds{job="quorate", instance="a"}', values: 3500+60x5}

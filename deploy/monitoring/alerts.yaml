@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus. They expect the nodes in a job named quorate. alerts.test.yaml has a case for each.
+# Alerting rules for Prometheus. They expect the nodes in a job named quorate. The files *.test.yaml have a case for each.
 groups:
   - name: quorate
     rules:

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringFilesTest extends SingleNodeFixture {
     private static final Path ALERTS = Path.of("../../deploy/monitoring/alerts.yaml");
     private static final Path CASES = ALERTS.resolveSibling("alerts.test.yaml");
+    private static final Path CASES_OF_DAYS = ALERTS.resolveSibling("alerts-days.test.yaml");
     private static final Path DASHBOARD = ALERTS.resolveSibling("dashboard.json");
 
     private String scrape() {
@@ -86,7 +87,8 @@ class MonitoringFilesTest extends SingleNodeFixture {
     void everyAlertHasANextStepAndACase() throws IOException {
         List<String> alerts = found("- alert: (\\w+)", Files.readString(ALERTS));
         assertThat(found("next: (kvctl .*)", Files.readString(ALERTS))).hasSameSizeAs(alerts);
-        assertThat(found("alertname: (\\w+)", Files.readString(CASES))).hasSameElementsAs(alerts);
+        assertThat(found("alertname: (\\w+)", Files.readString(CASES) + Files.readString(CASES_OF_DAYS)))
+                .hasSameElementsAs(alerts);
     }
 
     @Test
@@ -95,7 +97,7 @@ class MonitoringFilesTest extends SingleNodeFixture {
         assertThat(promtool(ALERTS, "check", "rules", ALERTS.toString()))
                 .contains("SUCCESS")
                 .doesNotContain("FAILED");
-        assertThat(promtool(ALERTS, "test", "rules", CASES.toString()))
+        assertThat(promtool(ALERTS, "test", "rules", CASES.toString(), CASES_OF_DAYS.toString()))
                 .contains("SUCCESS")
                 .doesNotContain("FAILED");
         StringBuilder rules = new StringBuilder("groups:\n- name: dashboard\n  rules:\n");
