@@ -105,8 +105,8 @@
     <!-- Options that only save time. Most tests run much code, and each part briefly, so the optimising compiler takes more time than it saves.
          Without it, the room for code would shrink. The serial collector needs the least processor time, and with these sizes it seldom collects the whole heap. -->
     <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms768m -Xmn256m ${test.quick.start}</test.tuning>
-    <!-- The same for the nodes that a launcher starts in an integration test. -->
-    <test.node.tuning>-XX:TieredStopAtLevel=1 ${test.quick.start}</test.node.tuning>
+    <!-- The same for the nodes that a launcher starts in an integration test. These options must not hide a wrong one of the launcher. -->
+    <test.node.tuning>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.node.tuning>
     <!-- These save a sixth of a node's start: no collections while classes load, no verification of what javac has just written, and huge pages where
          Linux offers them. -->
     <test.quick.start>-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.quick.start>
@@ -574,6 +574,7 @@
         <test.quiet>false</test.quiet>
         <test.tuning></test.tuning>
         <test.node.tuning></test.node.tuning>
+        <test.quick.start></test.quick.start>
         <it.tags>${all.tags}</it.tags>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
@@ -588,6 +589,7 @@
         <test.timeout>2 h</test.timeout>
         <test.tuning></test.tuning>
         <test.node.tuning></test.node.tuning>
+        <test.quick.start></test.quick.start>
         <!-- These tests print figures. -->
         <test.quiet>false</test.quiet>
         <!-- At full size, tests that otherwise wait use all cores, and some of them print figures. -->

@@ -63,8 +63,6 @@
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
             <!-- Python compiles the few modules that a test imports. pip would compile all that it installs. -->
             <PIP_COMPILE>0</PIP_COMPILE>
-            <!-- Without it, Go's cache serves only builds in the same folder, and tests build in temporary ones. -->
-            <GOFLAGS>-trimpath</GOFLAGS>
           </environmentVariables>
           <systemPropertyVariables>
             <!-- The server's and kvctl's are both on the class path. -->

@@ -13,8 +13,9 @@
   <description>The tests of core and of the simulation. No module depends on this one, so none waits for them.</description>
 
   <properties>
-    <!-- Runs with all seeds are long enough for the optimising compiler. They allocate much and mind no pauses. Only Linux has huge pages. -->
-    <long.run.tuning>-XX:+UseSerialGC -Xms768m -Xmn384m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</long.run.tuning>
+    <!-- Runs with all seeds are long enough for the optimising compiler, which inlines as little as in a node, or it would take a third of the time.
+         They allocate much and mind no pauses. Only Linux has huge pages. -->
+    <long.run.tuning>-XX:+UseSerialGC -Xms768m -Xmn384m -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</long.run.tuning>
     <!-- In the quick build, one thread lasts about as long as the chain of the other modules, and so takes the core that they leave idle. -->
     <test.threads>1</test.threads>
   </properties>

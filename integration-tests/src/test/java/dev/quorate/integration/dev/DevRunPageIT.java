@@ -162,7 +162,7 @@ final class DevRunPageIT {
                 "30s",
                 // Else Go first analyses all packages that the SDK needs.
                 "GOFLAGS",
-                System.getenv().getOrDefault("GOFLAGS", "") + " -vet=off",
+                "-vet=off",
                 "TMPDIR",
                 work.resolve("tmp").toString());
         return Programs.run(List.of("sh", "-c", script), variables, shop, PATIENCE);

@@ -125,6 +125,8 @@ public final class Programs {
                             "XDG_STATE_HOME",
                             Path.of("target/state").toAbsolutePath().toString());
             builder.environment().putAll(environment);
+            // Otherwise Go's cache serves only builds in the same folder, and tests build in temporary ones.
+            builder.environment().merge("GOFLAGS", "-trimpath", (own, added) -> own + " " + added);
             Process process = builder.start();
             Orphans.started(process);
             boolean inTime = process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);

@@ -55,7 +55,6 @@ class LimpingSimulationTest {
             1456, the last slow sync must not count once quick ones have followed
             1303, a hedge that meets a second sick node moves on
             """)
-    @Tag("full")
     void aSeedWithARareSituationPasses(long seed, String situation) {
         assertThat(Simulation.run(LimpingPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())
                         .violations())
