@@ -7,11 +7,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.ClassArchive;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,9 +31,6 @@ final class OwnNodesBenchIT {
     /** No process here runs long enough to gain from the optimising compiler. */
     private static final String QUICK_COMPILER =
             "-XX:TieredStopAtLevel=1 " + System.getProperty("test.quick.start", "");
-
-    /** In a saved result, the failed operations by their reason. */
-    private static final Pattern FAILURES = Pattern.compile("\"(?:failures|failedBy)\":\\s*(\\{[^}]*})");
 
     @TempDir
     private Path folder;
@@ -69,14 +63,18 @@ final class OwnNodesBenchIT {
 
     /** A node with TLS and two loops stops and starts under the load of the Java SDK. */
     @Test
-    void restartRecordsEveryStage() throws Exception {
+    void aRestartFailsRequestsOnlyByOverload() throws Exception {
         String report = bench(
                 "restart --key-count=500 --warm-up=100ms --rate=100 --quiet=1s --restarts=1 --timeout=30s"
-                        + " --variant=cold:QUORATE_WARM_UP=0s --timeline=seconds.csv --save=result.json -o json",
+                        + " --variant=cold:QUORATE_WARM_UP=0s --timeline=seconds.csv -o json",
                 Map.of("QUORATE_HANDOFF_SETTLE", "0s", "QUORATE_HANDOFF_JITTER", "0s"));
 
         assertThat(report).contains("\"variant\":\"cold\"").doesNotContain("\"operations\":0,");
-        assertOnlyStarvationFailedOperations();
+        // The load keeps its rate, which a starved node rightly refuses. FailedRequestsTest counts on virtual time.
+        assertThat(objects(JsonParser.parseString(report).getAsJsonObject(), "rounds"))
+                .singleElement()
+                .satisfies(round ->
+                        assertThat(round.getAsJsonObject("failedBy").keySet()).isSubsetOf("OVERLOADED", "DEADLINE"));
         assertThat(folder.resolve("seconds.csv")).content().contains(",quiet,", ",away,", ",starting,", ",replay,");
     }
 
@@ -91,26 +89,27 @@ final class OwnNodesBenchIT {
 
     /** With etcd, if that is installed. */
     @Test
-    void typesMeasuresEveryType() throws Exception {
+    void typesMeasuresEveryTypeWithoutAFailure() throws Exception {
         boolean withEtcd = succeeds("command -v etcd");
 
-        String report = bench(
-                "types --save=result.json --keys=200 --in-flight=8 --rounds=2 --warm-up=0 --duration=100ms --timeout=30s"
-                        + (withEtcd ? " --etcd=etcd" : ""));
+        String report = bench("types --keys=200 --in-flight=8 --rounds=2 --warm-up=0 --duration=100ms --timeout=30s"
+                + (withEtcd ? " --etcd=etcd" : ""));
 
-        assertThat(report.lines().filter(line -> line.contains(" %|"))).hasSize(withEtcd ? 19 : 16);
-        assertOnlyStarvationFailedOperations();
+        assertThat(report.lines().filter(line -> line.contains(" %|")))
+                .hasSize(withEtcd ? 19 : 16)
+                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
         assertThat(folder.resolve(".quorate/types-etcd")).doesNotExist();
     }
 
     /** A query or a set that gives fewer than 20 values counts as a failure. */
     @Test
-    void typesMeasuresGroups() throws Exception {
+    void typesMeasuresGroupsWithoutAFailure() throws Exception {
         String report = bench(
-                "types --save=result.json --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
+                "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
 
-        assertThat(report.lines().filter(line -> line.contains(" +- "))).hasSize(4);
-        assertOnlyStarvationFailedOperations();
+        assertThat(report.lines().filter(line -> line.contains(" +- ")))
+                .hasSize(4)
+                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
     }
 
     @Test
@@ -125,7 +124,7 @@ final class OwnNodesBenchIT {
         assertThat(objects(result, "stores")).hasSize(4).allSatisfy(store -> {
             assertThat(report).contains(store.get("promise").getAsString());
             assertThat(objects(store, "turns")).hasSize(2).allSatisfy(turn -> {
-                assertThat(turn.getAsJsonObject("failures").keySet()).allMatch(Starvation::explainsReason);
+                assertThat(turn.getAsJsonObject("failures").keySet()).isEmpty();
                 assertThat(turn.get("residentBytes").getAsLong()).isPositive();
             });
         });
@@ -152,14 +151,6 @@ final class OwnNodesBenchIT {
         assertThat(report.lines().filter(line -> line.matches("\\|[^|]+\\|[1-9][0-9]*\\|.*")))
                 .hasSize(7);
         assertThat(folder.resolve(".quorate/compare")).doesNotExist();
-    }
-
-    private void assertOnlyStarvationFailedOperations() throws IOException {
-        List<JsonObject> counts = FAILURES.matcher(Files.readString(folder.resolve("result.json")))
-                .results()
-                .map(found -> JsonParser.parseString(found.group(1)).getAsJsonObject())
-                .toList();
-        assertThat(counts).isNotEmpty().flatMap(JsonObject::keySet).allMatch(Starvation::explainsReason);
     }
 
     private static boolean succeeds(String script) throws Exception {

@@ -26,15 +26,10 @@ public final class Starvation {
     /** @param failure of the SDK, or of a plain gRPC stub */
     public static boolean explains(Throwable failure) {
         if (failure instanceof StatusRuntimeException status) {
-            return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED || explainsReason(reasonOf(status));
+            return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
+                    || REASONS.stream().anyMatch(reason -> reason.name().equals(reasonOf(status)));
         }
         return failure instanceof QuorateException refused && REASONS.contains(refused.reason());
-    }
-
-    /** @param name of a reason or of a status code, as reports and other SDKs print it */
-    public static boolean explainsReason(String name) {
-        return name.equals(Status.Code.DEADLINE_EXCEEDED.name())
-                || REASONS.stream().anyMatch(reason -> reason.name().equals(name));
     }
 
     private static String reasonOf(StatusRuntimeException failure) {
