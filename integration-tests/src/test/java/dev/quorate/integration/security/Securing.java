@@ -53,7 +53,9 @@ public final class Securing {
         copyAuthority();
         for (ClusterNode node : cluster.nodes()) {
             trial.phase(node.id() + " gets TLS");
-            cluster.configure(node.number(), cluster.plan().withSettings("loops: 2\ntls: {ca: ca.pem}\n"));
+            cluster.configure(
+                    node.number(),
+                    cluster.plan().withSettings("loops: " + (1 + node.number()) + "\ntls: {ca: ca.pem}\n"));
             cluster.restartInThisJvm(node);
             node.askedWith(folder.resolve("ca.pem"));
             trial.goOnFor(OPERATIONS);

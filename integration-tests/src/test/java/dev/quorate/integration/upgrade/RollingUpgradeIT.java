@@ -275,7 +275,8 @@ final class RollingUpgradeIT {
 
     private static void replace(Trial trial, ClusterNode node, String release) throws Exception {
         trial.phase(node.id() + (release.equals(Programs.THIS_RELEASE) ? " gets this release" : " goes back"));
-        if (release.equals(Programs.THIS_RELEASE) && !node.hasLauncher()) {
+        // One upgraded node always has a process, with the small heap of the former one.
+        if (release.equals(Programs.THIS_RELEASE) && node.number() != 2 && !node.hasLauncher()) {
             node.moveIntoThisJvm();
         } else {
             node.moveIntoAProcess();
