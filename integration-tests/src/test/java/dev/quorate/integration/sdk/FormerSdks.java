@@ -11,7 +11,7 @@ import javax.tools.ToolProvider;
 
 /**
  * The SDKs of a former release. Their drivers use the whole API of that release, so they stand for the programs that were written for it. Both are built with
- * the libraries and tools of today's SDK.
+ * the tools of today's SDK.
  *
  * @param folder has the sources, in the {@link ToolCache}
  * @param work gets what is not cached

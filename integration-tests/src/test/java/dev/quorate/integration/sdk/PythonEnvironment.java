@@ -23,19 +23,19 @@ public final class PythonEnvironment {
 
     /** Makes {@code venv} in this folder, with the SDK of the working tree, its dependencies and these further packages. Returns its interpreter. */
     public static Path withSdk(Path folder, String... requirements) throws IOException, InterruptedException {
-        return create(folder, Sdk.PYTHON.sources(), List.of(libraries(requirements)));
+        return create(folder, Sdk.PYTHON.sources(), List.of(libraries(PROJECT, requirements)));
     }
 
     /** As {@link #withSdk}, and also with the SDK's linters. */
     public static Path withLinters(Path folder, String... requirements) throws IOException, InterruptedException {
-        Path python = create(folder, Sdk.PYTHON.sources(), List.of(libraries(requirements), tools()));
+        Path python = create(folder, Sdk.PYTHON.sources(), List.of(libraries(PROJECT, requirements), tools()));
         Files.createSymbolicLink(python.resolveSibling("ruff"), tools().resolve("bin/ruff"));
         return python;
     }
 
     /** Makes {@code venv} in the folder of an SDK, with that SDK and its dependencies. */
     static void toRun(Path sdk) throws IOException, InterruptedException {
-        create(sdk, sdk, List.of(libraries()));
+        create(sdk, sdk, List.of(libraries(sdk.resolve("pyproject.toml"))));
     }
 
     /** Makes {@code venv} in a copy of the SDK, as its {@code scripts/install-tools} would. */
@@ -62,9 +62,9 @@ public final class PythonEnvironment {
         return folder.resolve("venv/bin/python");
     }
 
-    private static Path libraries(String... requirements) throws IOException, InterruptedException {
+    private static Path libraries(Path project, String... requirements) throws IOException, InterruptedException {
         String ofTheSdk = Pattern.compile("(?m)^dependencies = \\[(.*)]$")
-                .matcher(Files.readString(PROJECT))
+                .matcher(Files.readString(project))
                 .results()
                 .findFirst()
                 .orElseThrow()
