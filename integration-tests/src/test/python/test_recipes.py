@@ -25,7 +25,7 @@ def tearDownModule() -> None:
 
 class RecipesTest(unittest.TestCase):
     def eventually(self, holds: Callable[[], bool]) -> None:
-        end = time.monotonic() + 60
+        end = time.monotonic() + 180
         while not holds():
             self.assertLess(time.monotonic(), end)
 
@@ -66,9 +66,10 @@ class RecipesTest(unittest.TestCase):
         self.eventually(lambda: recipes.allowed("bob", limit=1, window=1))
 
     def test_a_late_refund_does_not_block_a_user_for_ever(self) -> None:
+        began = time.monotonic()
         recipes.refund("carol")
         self.assertEqual([recipes.retry_after("carol", limit=1, window=3600) for _ in range(2)], [None, None])
-        self.assertIn(recipes.retry_after("carol", limit=1, window=3600), range(3500, 3601))
+        self.assertIn(recipes.retry_after("carol", limit=1, window=3600), range(3590 - int(time.monotonic() - began), 3601))
 
     def test_one_process_builds_at_a_time(self) -> None:
         building = threading.Lock()

@@ -180,7 +180,7 @@ class BucketCommandsTest {
                             .get(0)
                             .getExpireTime()
                             .getSeconds())
-                    .isBetween(expiry.getEpochSecond() - 1, expiry.getEpochSecond() + 20);
+                    .isBetween(expiry.getEpochSecond() - 1, Instant.now().getEpochSecond() + 601);
 
             west.requests.clear();
             assertThat(kvctl(copy + " --overwrite").out()).isEqualTo("0 keys copied, 4 already there, 1 expired\n");

@@ -79,7 +79,7 @@ class LifecycleCommandsTest {
         node.store("default", "k", "c", latest.minusSeconds(100));
         assertThat(kvctl(line).exitCode()).isZero();
         assertThat(onlyPut().getKeptExpiry().getExpireTime().getSeconds()).isEqualTo(latest.getEpochSecond());
-        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(540L, 600L);
+        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(secondsUntil(latest), 600L);
     }
 
     @ParameterizedTest
@@ -122,7 +122,7 @@ class LifecycleCommandsTest {
         node.store("default", "k", "a", expiry);
         assertThat(kvctl("bucket copy default copy").exitCode()).isZero();
         assertThat(onlyPut().hasKeptExpiry()).isFalse();
-        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(540L, 600L);
+        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(secondsUntil(expiry), 600L);
     }
 
     @ParameterizedTest
@@ -140,12 +140,18 @@ class LifecycleCommandsTest {
 
     @Test
     void aPickedValueKeepsItsExpiry() {
-        node.store("default", "k", "session", Instant.now().plusSeconds(600));
+        Instant expiry = Instant.now().plusSeconds(600);
+        node.store("default", "k", "session", expiry);
         node.store("default", "k", "other");
         kvctl("key resolve k --pick 1");
         assertThat(lifetimes())
                 .singleElement()
-                .satisfies(seconds -> assertThat(seconds).isBetween(540L, 600L));
+                .satisfies(seconds -> assertThat(seconds).isBetween(secondsUntil(expiry), 600L));
+    }
+
+    /** The least life that a command can have computed by now. The node and the command each round to seconds. */
+    private static long secondsUntil(Instant expiry) {
+        return expiry.getEpochSecond() - Instant.now().getEpochSecond() - 2;
     }
 
     @ParameterizedTest

@@ -93,10 +93,14 @@ final class TypeClientsIT {
             assertThat(succeeds("incr refund --by -1 -o json -b " + type)).doesNotContain("expires");
             exitsWith(2, "incr refund --ensure-ttl -b " + type);
 
+            Instant before = Instant.now();
             JsonObject answer = json(succeeds("incr refund --by 3 --ttl 1h --ensure-ttl -o json -b " + type));
 
             assertThat(answer.get("value").getAsString()).isEqualTo("2");
-            assertThat(lifeLeft(answer, answer)).isBetween(Duration.ofMinutes(59), Duration.ofSeconds(3601));
+            assertThat(lifeLeft(answer, answer))
+                    .isBetween(
+                            Duration.between(Instant.now(), before.plus(Duration.ofMinutes(59))),
+                            Duration.ofSeconds(3601));
             assertThat(succeeds("get refund --report -b " + type))
                     .contains("expires " + answer.get("expires").getAsString());
         }

@@ -5,6 +5,7 @@ import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Collection;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Inspects what each owner of a key holds. This does not repair the key, which a read would. */
@@ -22,7 +22,7 @@ public final class Replicas {
 
     public static InspectKeyResponse inspect(ClusterNode asked, String key) {
         return asked.askAdmin(channel -> InspectServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(Patience.LIMIT)
                 .inspectKey(InspectKeyRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .build()));
@@ -35,7 +35,7 @@ public final class Replicas {
             SortedMap<String, List<String>> differing = new TreeMap<>();
             for (String key : keys) {
                 InspectKeyResponse seen = inspector
-                        .withDeadlineAfter(5, TimeUnit.SECONDS)
+                        .withDeadlineAfter(Patience.LIMIT)
                         .inspectKey(InspectKeyRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))
                                 .build());

@@ -69,7 +69,7 @@ class FailoverIT {
                 ZstdDictionary.train(samples, 2048).unsafeArray());
         start("e", EAST_NODES);
         start("w", 3);
-        succeeds("-e e1 cluster init --name east --slots 16");
+        succeeds("-e e1 cluster init --name east --slots 16 --wait " + Patience.LIMIT.toSeconds() + "s");
         succeeds("-e e1 bucket create carts --dictionary carts.zdict");
         String revoked = succeeds("-e e1 user add shop --write carts").out().strip();
 

@@ -244,7 +244,7 @@ class FoundingIT {
         // As an editor of Windows saves it.
         String family = succeeds(seed, "cluster family").replace("\n", "\r\n");
         Files.writeString(folder.resolve("east.family"), family, StandardCharsets.UTF_16);
-        succeeds(west, "cluster init --like east.family --name west");
+        succeeds(west, "cluster init --like east.family --name west --wait " + PATIENT);
         succeeds(west, "link add east --at " + seed.host);
         succeeds(seed, "link add west --at " + west.host);
         await().pollInterval(POLL)

@@ -94,7 +94,8 @@ class OwnAuthorityIT {
                     "tls: {ca: ../ca.crt, certificate: tls.crt, key: tls.key, nodes: ['*.db.test']}\n");
             node.start(Map.of(), "--config", "kvnode.yaml", "--seeds", nodes.get(0).host);
         }
-        succeeds("umask 022; " + documented("cluster init") + " --nodes 2 --replicas 2 --slots 4");
+        succeeds("umask 022; " + documented("cluster init") + " --nodes 2 --replicas 2 --slots 4 --wait "
+                + Patience.LIMIT.toSeconds() + "s");
         nodes.forEach(SeededNode::awaitReady);
 
         assertThat(Files.getPosixFilePermissions(folder.resolve("admin.token")))

@@ -2,7 +2,7 @@ package dev.quorate.sdk.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import dev.quorate.testing.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -53,7 +53,7 @@ class LineTest {
     /** From the last to the first, as calls end whose time is up. A search for each would take hours. */
     @Test
     void aMillionMayGiveUpAtOnce() {
-        Assertions.assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+        Assertions.assertTimeoutPreemptively(Patience.LIMIT, () -> {
             Line<Integer> line = new Line<>();
             for (int i = 0; i < 1_000_000; i++) {
                 line.join(i);
