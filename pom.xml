@@ -479,7 +479,7 @@
         <test.tags>${all.tags}</test.tags>
         <it.tags>${all.tags}</it.tags>
         <seeds.factor>1</seeds.factor>
-        <it.forks>3</it.forks>
+        <it.forks>2</it.forks>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
       <build>

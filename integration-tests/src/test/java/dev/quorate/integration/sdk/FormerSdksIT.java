@@ -37,7 +37,8 @@ final class FormerSdksIT {
     @TestFactory
     Stream<DynamicTest> theSdksWithoutTypesAndTheirProgramsStillWork() throws Exception {
         FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_TYPES, folder.resolve("without-types"));
-        SdkDrivers drivers = new SdkDrivers().add(", former SDK", former::sdk).add(SdkDrivers.FORMER_PROGRAM, former::program);
+        SdkDrivers drivers =
+                new SdkDrivers().add(", former SDK", former::sdk).add(SdkDrivers.FORMER_PROGRAM, former::program);
         return SituationTests.of(former.situations().stream(), drivers, nodes);
     }
 

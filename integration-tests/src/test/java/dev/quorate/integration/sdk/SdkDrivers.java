@@ -1,6 +1,5 @@
 package dev.quorate.integration.sdk;
 
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,16 +7,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.opentest4j.TestAbortedException;
 
 /** Ways to start drivers, by the names under which their failures are reported. A language that is missing here is left out. */
 final class SdkDrivers {
     static final String FORMER_PROGRAM = ", former program";
 
-/** The former driver for TypeScript passes each whole step as options, of which the SDK rightly warns. */
-private static final Pattern IGNORED_OPTION = Pattern.compile("QuorateWarning: unknown (option|setting) \"\\w+\" is ignored");
+    /** The former driver for TypeScript passes each whole step as options, of which the SDK rightly warns. */
+    private static final Pattern IGNORED_OPTION =
+            Pattern.compile("QuorateWarning: unknown (option|setting) \"\\w+\" is ignored");
 
-private final Map<String, Starter> starters = new TreeMap<>();
+    private final Map<String, Starter> starters = new TreeMap<>();
 
     /** Each call gives another driver. */
     interface Starter {
@@ -106,7 +107,12 @@ private final Map<String, Starter> starters = new TreeMap<>();
         @Override
         public void close() {
             byName.values().forEach(SdkDriver::close);
-            byName.forEach((name, driver) -> assertThat(name.endsWith(FORMER_PROGRAM) ? IGNORED_OPTION.matcher(driver.complaints()).replaceAll("") : driver.complaints())
+            byName.forEach((name, driver) -> assertThat(
+                            name.endsWith(FORMER_PROGRAM)
+                                    ? IGNORED_OPTION
+                                            .matcher(driver.complaints())
+                                            .replaceAll("")
+                                    : driver.complaints())
                     .as("errors that %s has left unhandled", name)
                     .doesNotContain("Traceback", "Warning", "panic"));
         }
