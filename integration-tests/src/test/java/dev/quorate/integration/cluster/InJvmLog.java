@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import dev.quorate.cli.Kvctl;
+import dev.quorate.server.system.SocketBuffers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +53,7 @@ final class InJvmLog extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {
         Path file = FILE.get();
-        // Whichever thread opens the next channel reports those that any other has lost.
-        if (file == null || event.getLoggerName().endsWith("ManagedChannelOrphanWrapper")) {
+        if (file == null || isLeakOfAClient(event)) {
             return FilterReply.NEUTRAL;
         }
         try {
@@ -63,5 +63,15 @@ final class InJvmLog extends Filter<ILoggingEvent> {
             // A thread of a library has outlived the node that started it.
             return FilterReply.NEUTRAL;
         }
+    }
+
+    /**
+     * Whichever thread opens the next channel or takes the next buffer reports those that any other has lost, also in an earlier test. The report of a
+     * buffer names its allocator, and the sockets of nodes have their own.
+     */
+    private static boolean isLeakOfAClient(ILoggingEvent event) {
+        return event.getLoggerName().endsWith("ManagedChannelOrphanWrapper")
+                || event.getLoggerName().endsWith("ResourceLeakDetector")
+                        && !event.getFormattedMessage().contains(SocketBuffers.class.getName());
     }
 }
