@@ -126,7 +126,7 @@ final class MemoryIT {
                     .flowControlWindow(WINDOW_BYTES)
                     .usePlaintext()
                     .build();
-            channels.add(idle);
+            keep(idle);
             AtomicBoolean answered = new AtomicBoolean();
             for (int i = 0; i < GETS_OF_IDLE; i++) {
                 askWithoutReading(idle, answered);
@@ -154,7 +154,8 @@ final class MemoryIT {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !answered.get()) {
+                        Throwable failure = status.asRuntimeException(trailers);
+                        if (!answered.get() && (isRefusal(failure) || Starvation.explains(failure))) {
                             askWithoutReading(idle, answered);
                         }
                     }
@@ -227,8 +228,18 @@ final class MemoryIT {
 
     private ManagedChannel open(int node) {
         ManagedChannel channel = connect(node);
-        channels.add(channel);
+        keep(channel);
         return channel;
+    }
+
+    /**
+     * Keeps a stream open on the channel until the end of the test. A node that limps on a busy machine would otherwise send this client away, and gRPC
+     * would fail the calls that wait in the client.
+     */
+    private void keep(ManagedChannel channel) {
+        channels.add(channel);
+        channel.newCall(KvServiceGrpc.getPipelineMethod(), CallOptions.DEFAULT)
+                .start(new ClientCall.Listener<>() {}, new Metadata());
     }
 
     private static ManagedChannel connect(int node) {

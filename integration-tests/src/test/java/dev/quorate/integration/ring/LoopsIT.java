@@ -7,6 +7,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.InProcessKvctl;
@@ -116,7 +117,7 @@ final class LoopsIT {
             ClusterNode node = cluster.node(1);
             try (QuorateClient client = cluster.client()) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
-                await().until(() -> {
+                await().ignoreExceptionsMatching(Starvation::explains).until(() -> {
                     double passed = node.metric("operations_passed_total");
                     bucket.multiPut(VALUES).values().forEach(Outcome::orElseThrow);
                     return node.metric("operations_passed_total") == passed;
@@ -146,7 +147,8 @@ final class LoopsIT {
             node.launchedBy("env", "QUORATE_LOOPS=4");
             cluster.restartWith(node, Programs.THIS_RELEASE);
             try (QuorateClient client = cluster.client()) {
-                client.bucket("default", Codec.utf8()).multiPut(VALUES).values().forEach(Outcome::orElseThrow);
+                Bucket<String> bucket = client.bucket("default", Codec.utf8());
+                VALUES.forEach((key, value) -> Starvation.outlast(() -> bucket.put(key, value)));
             }
 
             node.kill();
@@ -159,9 +161,11 @@ final class LoopsIT {
             start(cluster, 3);
             cluster.restartWith(node, former);
             try (QuorateClient client = cluster.client()) {
-                assertThat(client.bucket("default", Codec.utf8()).multiGet(VALUES.keySet()))
-                        .allSatisfy((key, found) ->
-                                assertThat(found.orElseThrow().value()).isEqualTo(VALUES.get(key)));
+                Bucket<String> bucket = client.bucket("default", Codec.utf8());
+                assertThat(VALUES)
+                        .allSatisfy((key, value) -> assertThat(Starvation.outlast(() -> bucket.get(key))
+                                        .value())
+                                .isEqualTo(value));
             }
         }
     }

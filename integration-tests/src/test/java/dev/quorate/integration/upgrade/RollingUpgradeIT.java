@@ -255,7 +255,8 @@ final class RollingUpgradeIT {
             previous.perform(connect);
             for (int number = 0; number < 10; number++) {
                 String key = "chat" + number + "/1";
-                assertThat(previous.perform(step("put", key)).keySet()).contains("written");
+                JsonObject put = previous.perform(step("put", key));
+                assertThat(put.keySet()).as("%s", put).contains("written");
                 assertThat(previous.perform(step("get", key)).get("value")).hasToString("\"hello\"");
                 assertThat(client.bucket("chats", Codec.utf8()).get(key).value())
                         .isEqualTo("hello");
@@ -269,7 +270,8 @@ final class RollingUpgradeIT {
                 .getAsJsonObject();
         step.addProperty("op", op);
         step.addProperty("key", key);
-        step.addProperty("timeout", Trial.TIMEOUT.toMillis());
+        // The first step also loads the classes of a new JVM.
+        step.addProperty("timeout", QuorateClient.LONGEST_TIMEOUT.toMillis());
         return step;
     }
 
