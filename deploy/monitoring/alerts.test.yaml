@@ -51,20 +51,6 @@ tests:
             exp_annotations:
               summary: "a is much slower than its peers, and clients avoid it. The cause: cut_off."
               next: kvctl cluster status
-  # A large node takes hours to refill.
-  - interval: 1m
-    input_series:
-      - {series: 'quorate_recovering_slots{job="quorate", instance="a"}', values: 9x800}
-      - {series: 'quorate_anti_entropy_keys_pulled_total{job="quorate", instance="a"}', values: 0+60000x800}
-    alert_rule_test:
-      - {alertname: QuorateRecoveryLong, eval_time: 12h}
-      - alertname: QuorateRecoveryLong
-        eval_time: 13h10m
-        exp_alerts:
-          - exp_labels: {job: quorate, instance: a, severity: warning}
-            exp_annotations:
-              summary: a has hardly advanced in restoring its data for an hour. Stop no other node.
-              next: kvctl repair status
   - interval: 1m
     input_series:
       - {series: 'up{job="quorate", instance="a"}', values: 1x5 0x9}

@@ -59,6 +59,15 @@ public final class BenchScaleCommand extends OwnNodesCommand {
             description = "Warm-up of each node. Default: ${DEFAULT-VALUE}.")
     private Duration warmUp;
 
+    @Option(
+            names = "--rows",
+            paramLabel = "NUMBER",
+            split = ",",
+            defaultValue = "1,2,3,4,5,6,7,8",
+            description = "Rows to measure: 1 and 2 differ in keys, 3 and 4 in siblings, 5 and 6 in clients,"
+                    + " 7 and 8 in buckets. Default: all.")
+    private List<Integer> rowNumbers;
+
     private record Row(ScaleCase size, Measurement reads, Measurement writes, long memoryBytes, Duration ready) {}
 
     private static Markdown<Row> columns() {
@@ -86,10 +95,13 @@ public final class BenchScaleCommand extends OwnNodesCommand {
                 new ScaleCase(keys / 100, 1, 1000, 1),
                 new ScaleCase(keys / 100, 1, CLIENTS, 10),
                 new ScaleCase(keys / 100, 1, CLIENTS, 100));
+        require(
+                rowNumbers.stream().allMatch(number -> number >= 1 && number <= cases.size()),
+                "--rows must be 1 to " + cases.size());
         JsonArray rows = new JsonArray();
         StringBuilder table = new StringBuilder(columns().head());
-        for (ScaleCase size : cases) {
-            Row row = measure(size);
+        for (int number : rowNumbers) {
+            Row row = measure(cases.get(number - 1));
             String line = columns().row(row) + failures(row);
             say(line);
             table.append(line).append('\n');

@@ -78,12 +78,14 @@ final class OwnNodesBenchIT {
         assertThat(folder.resolve("seconds.csv")).content().contains(",quiet,", ",away,", ",starting,", ",replay,");
     }
 
+    /** The other rows differ from these only in size, and each costs two starts of a node. */
     @Test
-    void scaleMeasuresEveryCase() throws Exception {
-        String report =
-                bench("scale --keys 1000 --duration 100ms --warm-up 1ms --timeout 30s", Map.of("QUORATE_LOOPS", ""));
+    void scaleMeasuresSiblingsClientsAndBuckets() throws Exception {
+        String report = bench(
+                "scale --rows 4,5,8 --keys 1000 --duration 100ms --warm-up 1ms --timeout 30s",
+                Map.of("QUORATE_LOOPS", ""));
 
-        assertThat(report.lines().filter(line -> line.contains(" keys, "))).hasSize(8);
+        assertThat(report.lines().filter(line -> line.contains(" keys, "))).hasSize(3);
         assertThat(report).contains("Nodes: level " + Feature.LATEST_LEVEL + ", TLS and a token, 2 event loops.");
     }
 

@@ -61,7 +61,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                     replication,
                     MembershipConfig.DEFAULTS,
                     antiEntropy,
-                    HintConfig.DEFAULTS,
+                    handoff,
                     TransferConfig.DEFAULTS,
                     LinkConfig.DEFAULTS,
                     Duration.ZERO,
@@ -148,6 +148,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
     private RingState committed;
     private boolean registerDown;
     private LifecycleConfig lifecycle = LifecycleConfig.DEFAULTS;
+    private HintConfig handoff = HintConfig.DEFAULTS;
     private long largestMessage = Long.MAX_VALUE;
     private final List<Bucket> buckets;
     private final ReplicationConfig replication;
@@ -337,5 +338,17 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                 Bytes.EMPTY,
                 1,
                 null);
+    }
+
+    /** A day of gossip takes the simulation many seconds. */
+    public void restartWithHandoffWindow(Duration window) {
+        handoff = new HintConfig(
+                handoff.settle(),
+                handoff.jitter(),
+                handoff.keysPerSecond(),
+                handoff.bytesPerSecond(),
+                handoff.senders(),
+                window);
+        restartWith(lifecycle);
     }
 }

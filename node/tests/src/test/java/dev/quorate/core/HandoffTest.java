@@ -33,6 +33,8 @@ class HandoffTest {
     /** Longer than settling, jitter and a tick. */
     private static final Duration SOON = Duration.ofSeconds(15);
 
+    private static final Duration WINDOW = Duration.ofHours(1);
+
     private final ManualCluster cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN);
     private final NodeId first = cluster.owners("k").get(0);
     private final NodeId second = cluster.owners("k").get(1);
@@ -118,6 +120,7 @@ class HandoffTest {
     @Test
     @Tag("full")
     void fallbacksGiveOldHintsToTheOtherOwners() {
+        cluster.restartWithHandoffWindow(WINDOW);
         stop(first, second, third);
         NodeId coordinator = others.get(0);
         answer(begin(coordinator, "v", 2, Mode.SLOPPY));
@@ -125,7 +128,7 @@ class HandoffTest {
         cluster.pass(SOON);
         assertThat(values(first)).containsExactly("v");
         resume(second);
-        cluster.pass(Duration.ofHours(25));
+        cluster.pass(WINDOW.plusMinutes(15));
         assertThat(values(second)).containsExactly("v");
         assertThat(pending()).isZero();
         for (NodeId other : others) {
@@ -136,13 +139,14 @@ class HandoffTest {
     @Test
     @Tag("full")
     void aFallbackKeepsItsCopyUntilAllOtherOwnersHaveIt() {
+        cluster.restartWithHandoffWindow(WINDOW);
         stop(third);
         put("v", 3);
         NodeId keeper = keeper().id;
         stop(second);
         // One of the three nodes that acknowledged the write is unreachable, and another is the only one that could
         // receive a copy.
-        cluster.pass(Duration.ofHours(25));
+        cluster.pass(WINDOW.plusMinutes(15));
         assertThat(read(keeper, third)).isNotEqualTo(new PeerReply.ReadReply(null));
         resume(second);
         cluster.pass(SOON);
@@ -154,14 +158,15 @@ class HandoffTest {
     @Tag("full")
     void youngHintsCauseNoRepeatedPasses() {
         ManualCluster three = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
+        three.restartWithHandoffWindow(WINDOW);
         ManualCluster.Node keeper = three.node(1);
         three.node(3).disconnect();
         assertThat(three.write(keeper.id, ManualCluster.put("old", "v", Bytes.EMPTY)))
                 .isNotCancelled();
-        three.pass(Duration.ofHours(23));
+        three.pass(WINDOW.minusMinutes(10));
         assertThat(three.write(keeper.id, ManualCluster.put("young", "v", Bytes.EMPTY)))
                 .isNotCancelled();
-        three.pass(Duration.ofMinutes(90));
+        three.pass(Duration.ofMinutes(30));
         assertThat(keeper.core().shard().hints().status()).singleElement().matches(status -> status.keys() == 1);
         int before = keeper.storage.scans(Table.HINTS);
         three.pass(Duration.ofMinutes(5));
