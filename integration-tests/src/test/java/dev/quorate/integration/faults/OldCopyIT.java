@@ -7,10 +7,12 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,37 @@ final class OldCopyIT {
                             () -> assertThat(copied.logText().substring(logged)).contains("takes a boot number above"));
             assertThat(copied.logText().substring(logged)).doesNotContain("ERROR");
         }
+    }
+
+    @Test
+    void aSnapshotOfTheLatestRunIsNoticed(@TempDir Path folder) throws Exception {
+        try (Cluster started = Cluster.start(
+                folder, ClusterPlan.of(3, Trial.SEED).withSlots(SLOTS).inThisJvmExcept(3))) {
+            cluster = started;
+            ClusterNode copied = cluster.node(3);
+            succeeds(copied, "put session alice --w 3");
+            copied.pause();
+            Path snapshot = copy(copied.folder().resolve("data"), folder.resolve("snapshot"));
+            copied.resume();
+            cluster.awaitReady();
+            succeeds(copied, "del session --w 3");
+            awaitGossip(cluster.node(1));
+            copied.kill();
+
+            start(copied, "--dir '" + snapshot + "'");
+
+            assertThat(copied.logText()).contains("remembers that the log of this node was synced up to");
+            assertThat(kvctl(copied, "get session --r 1").out()).doesNotContain("alice");
+            awaitRecovered();
+            assertThat(kvctl(copied, "get session --r 1").exitCode()).isEqualTo(4);
+        }
+    }
+
+    /** Waits for several rounds, each of which asks both peers. */
+    private static void awaitGossip(ClusterNode node) {
+        DoubleSupplier answered = () -> node.metric("gossip_exchanges_total") - node.metric("gossip_unanswered_total");
+        double before = answered.getAsDouble();
+        Polls.sparingly("gossip of " + node.id()).until(() -> answered.getAsDouble() >= before + 8);
     }
 
     /** @param options of {@code kvnode run}, as a shell reads them */

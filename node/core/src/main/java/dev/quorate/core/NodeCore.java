@@ -62,7 +62,7 @@ public final class NodeCore {
         return whole().recall(true);
     }
 
-    /** Asks peers whether this node has run since its disk was written, and recovers if so (rules.md A24). Call it before {@link #serve}. */
+    /** Asks peers whether this node has run since its disk was written, and recovers if so (rules.md A24, A25). Call it before {@link #serve}. */
     public CompletionStage<Void> checkForOldCopy() {
         CompletableFuture<Void> asked = new CompletableFuture<>();
         whole().membership().askAboutSelf(() -> asked.complete(null));

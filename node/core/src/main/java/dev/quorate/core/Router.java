@@ -26,7 +26,9 @@ import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafSums;
 import java.time.Duration;
@@ -101,6 +103,11 @@ public final class Router {
         return own.monitor().share();
     }
 
+    /** The transport adds this loop's time to its answers, and reports the time that comes with those of members before it passes them on. */
+    public ClusterClock time() {
+        return node.time();
+    }
+
     /** The transport has given a connection of this loop up; the requests over it will not be answered. */
     public void onConnectionLost(NodeId peer, long connection) {
         node.peers().onConnectionLost(peer, connection);
@@ -128,9 +135,20 @@ public final class Router {
     public CompletionStage<Result<ClientAnswer>> write(ClientWrite write, @Nullable Duration timeout) {
         int loop = loopOf(write.bucket(), write.key());
 
-        return loop == range.loop()
+        CompletionStage<Result<ClientAnswer>> written = loop == range.loop()
                 ? own.write(write, timeout)
                 : passInTime(loop, write.payloadBytes(), timeout, (shard, left) -> shard.write(write, left));
+        return write.window() == null ? written : written.thenApply(this::followNeededTime);
+    }
+
+    /** Clients compute their windows from this loop's hybrid clock. While that of another loop or owner was ahead, each write would need two attempts. */
+    private Result<ClientAnswer> followNeededTime(Result<ClientAnswer> result) {
+        if (result instanceof Result.Failed<ClientAnswer> failed) {
+            own.replica()
+                    .hybridClock()
+                    .observe(HybridClock.ofMillis(failed.failure().neededMillis()));
+        }
+        return result;
     }
 
     /** One page. This loop coordinates it, whichever shards have its keys. */

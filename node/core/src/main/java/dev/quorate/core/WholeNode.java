@@ -188,7 +188,7 @@ public final class WholeNode implements NodeServices {
     private CompletionStage<Void> recoverOldCopy() {
         topology.distrustVotes();
         publishFacts();
-        return shards.call(Shard::recoverOldCopy).thenRun(() -> {});
+        return shards.call(Shard::recoverOldCopy).thenRun(membership::recoversOldCopy);
     }
 
     private void withdraw() {

@@ -84,6 +84,12 @@ public final class ManualStorage implements Storage {
         return barrier();
     }
 
+    /** It vouches for nothing. */
+    @Override
+    public long syncedLsn() {
+        return 0;
+    }
+
     @Override
     public CompletionStage<Durable> barrier() {
         Durable durable = new Durable(lsn);

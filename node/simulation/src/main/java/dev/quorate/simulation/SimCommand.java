@@ -7,6 +7,7 @@ import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LimpingPlans;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.MixedPlans;
+import dev.quorate.simulation.plan.PausePlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class,
             SimCommand.OfLimping.class,
+            SimCommand.OfPauses.class,
             SimCommand.OfMixed.class,
             SimCommand.OfGroups.class
         },
@@ -205,6 +207,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return LimpingPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim pauses}. */
+    @Command(
+            name = "pauses",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters whose nodes continue after a pause or from a snapshot.")
+    static final class OfPauses extends SweepCommand {
+        OfPauses() {
+            super("sim pauses", List.of("clock_", "write_windows_", "sim_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return PausePlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return PausePlans.plan(seed, mostLoops);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.core.coordination.quorum.LocalDatacenter;
 import dev.quorate.core.coordination.quorum.QuorumSizes;
 import dev.quorate.core.coordination.read.ReadCoordinator;
 import dev.quorate.core.coordination.request.ClientGate;
+import dev.quorate.core.coordination.request.DatedAnswers;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.coordination.request.QuietOwners;
 import dev.quorate.core.coordination.scan.ScanCoordinator;
@@ -24,6 +25,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientQuery;
@@ -47,6 +49,7 @@ import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.PreferenceList;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ContextToken;
 import dev.quorate.core.version.CursorToken;
@@ -64,11 +67,16 @@ import org.jspecify.annotations.Nullable;
  * sloppy, this node coordinates it as a fallback. Confined to the event loop.
  */
 public final class Coordinator {
+    /** Enough for the rest of a usual window. One that begins later still comes from a clock or a value that is ahead anyway. */
+    private static final long LONGEST_WINDOW_WAIT_MILLIS = 1_000;
+
     private final LocalReplica local;
     private final NodeContext node;
     private final Ownership ownership;
     private final ClientGate gate;
     private final ClockGate clockGate;
+    private final DatedAnswers dated;
+    private final RequestLedger ledger;
     private final ReplicaSide replicaSide;
     private final Capacity capacity;
     private final QuorumSizes quorums;
@@ -100,13 +108,14 @@ public final class Coordinator {
         this.node = local.node();
         this.ownership = local.ownership();
         this.clockGate = local.clockGate();
+        this.dated = new DatedAnswers(node);
         this.replicaSide = replicaSide;
         this.capacity = capacity;
         this.compression = compression;
         AnswerSize sizes = new AnswerSize(local.config(), compression);
         Fallbacks fallbacks = new Fallbacks(node.ring());
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
-        RequestLedger ledger = new RequestLedger(local.keyspace(), local.versions(), node.clock(), node.metrics());
+        this.ledger = new RequestLedger(local.keyspace(), local.versions(), node.clock(), node.metrics());
         this.quorums = new QuorumSizes(local, datacenter);
         this.ranking = new OwnerRanking(node, monitor);
         this.quietOwners = new QuietOwners(node, ranking);
@@ -140,13 +149,16 @@ public final class Coordinator {
         if (refusesForeign(hash, done) || refusesUntimed(clockGate.refuses(command), done)) {
             return;
         }
-        Consumer<Result<GetAnswer>> answer = result -> done.accept(result.match(
-                answered -> clockGate.refuses(answered.object())
-                        ? Result.<ClientAnswer>failed(clockGate.failure())
-                        : gate.answer(key, hash, answered),
-                Result::<ClientAnswer>failed));
+        boolean linearizable = registers.serves(key);
+        Consumer<Result<GetAnswer>> answer = dated.ofRead(
+                linearizable,
+                result -> done.accept(result.match(
+                        answered -> clockGate.refuses(answered.object())
+                                ? Result.<ClientAnswer>failed(clockGate.failure())
+                                : gate.answer(key, hash, answered),
+                        Result::<ClientAnswer>failed)));
         List<NodeId> owners = ownership.owners(key, hash);
-        if (registers.serves(key)) {
+        if (linearizable) {
             registers.get(command, hash, timeout, answer);
         } else if (owners.contains(node.self())) {
             read(command, hash, timeout, answer);
@@ -215,6 +227,22 @@ public final class Coordinator {
         return lacksTime;
     }
 
+    /** Ends a write whose expiry would be dated by a time that is behind, or was so in an earlier attempt (clocks.md Z6). */
+    private <A> boolean refusesEarlyExpiry(WriteCommand command, KeyHash hash, Consumer<Result<A>> done) {
+        if (!command.expires()) {
+            return false;
+        }
+        RequestLedger.KnownWrite earlier =
+                command.attempt() > 1 ? ledger.find(command, hash, local.nowSeconds()) : null;
+        boolean datedEarly = earlier != null && node.time().hasLeaptSince(earlier.sinceNanos());
+        if (!datedEarly && !node.time().isBehind()) {
+            return false;
+        }
+        done.accept(Result.failed(
+                dated.failure(earlier == null ? Failure.Kind.NODE_STARTING : Failure.Kind.OUTCOME_UNKNOWN)));
+        return true;
+    }
+
     /** Nothing was done, for a reason that applies to all owners. */
     private static boolean noOwnerCan(Result<?> result) {
         Failure failure = result.match(answered -> null, failed -> failed);
@@ -235,12 +263,41 @@ public final class Coordinator {
             done.accept(Result.failed(refused.failure()));
             return;
         }
-        if (refusesForeign(hash, done) || refusesUntimed(clockGate.refusesWrites(), done)) {
+        if (refusesForeign(hash, done)
+                || refusesUntimed(clockGate.refusesWrites(), done)
+                || refusesEarlyExpiry(command, hash, done)) {
             return;
         }
         Key key = command.key();
-        Consumer<Result<WriteAnswer>> answer = result ->
-                done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
+        Consumer<Result<WriteAnswer>> answer = dated.ofWrite(
+                command,
+                result -> done.accept(
+                        result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed)));
+        long waitMillis = millisBefore(command.window(), timeout);
+        if (waitMillis <= 0) {
+            routeWhenOwnersAnswer(command, hash, timeout, answer);
+        } else {
+            long deadlineNanos = node.clock().nanos() + timeout.toNanos();
+            node.timers()
+                    .after(
+                            Duration.ofMillis(waitMillis),
+                            () -> routeWhenOwnersAnswer(command, hash, node.timeUntil(deadlineNanos), answer));
+        }
+    }
+
+    /** How long a write waits for its window. Replicas would follow a time from the future, and their writes would then beat later ones (rules.md T5). */
+    private long millisBefore(@Nullable AttemptWindow window, Duration timeout) {
+        if (window == null || window.afterMillis() == 0) {
+            return 0;
+        }
+        long aheadMillis = window.afterMillis()
+                + 1
+                - HybridClock.millisOf(local.hybridClock().last());
+        return Math.min(aheadMillis, Math.min(LONGEST_WINDOW_WAIT_MILLIS, timeout.toMillis() / 2));
+    }
+
+    private void routeWhenOwnersAnswer(
+            WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> answer) {
         QuietOwners.Need unmet = unmetNeed(command, hash);
         if (unmet == null) {
             route(command, hash, timeout, answer);
@@ -437,8 +494,11 @@ public final class Coordinator {
                         get.command(),
                         hash,
                         timeout,
-                        result -> answer.accept(new PeerReply.ForwardedGet(result.match(
-                                whole -> Result.of(gate.fitting(get.key(), whole)), Result::<GetAnswer>failed))));
+                        dated.ofRead(
+                                registers.serves(get.key()),
+                                result -> answer.accept(new PeerReply.ForwardedGet(result.match(
+                                        whole -> Result.of(gate.fitting(get.key(), whole)),
+                                        Result::<GetAnswer>failed)))));
             }
         } else if (request instanceof PeerRequest.ForwardWrite write) {
             if (!ownsOrRefuses(write, hash, answer)) {
@@ -448,7 +508,11 @@ public final class Coordinator {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
                 return;
             }
-            Consumer<Result<WriteAnswer>> done = result -> answer.accept(new PeerReply.ForwardedWrite(result));
+            Consumer<Result<WriteAnswer>> done =
+                    dated.ofWrite(write.command(), result -> answer.accept(new PeerReply.ForwardedWrite(result)));
+            if (refusesEarlyExpiry(write.command(), hash, done)) {
+                return;
+            }
             if (registers.serves(write.key())) {
                 registers.writeHere(write.command(), hash, timeout, done);
             } else {

@@ -51,13 +51,13 @@ final class Gossip {
 
     private static final double VISITS_THE_DEAD = 0.1;
     private static final int DIRECT_A_ROUND = 2;
-    private static final int ASKED_ABOUT_SELF = 3;
 
     private final NodeContext node;
     private final MembershipConfig config;
     private final MemberTable members;
     private final ClusterView view;
     private final SelfAnnouncement own;
+    private final LogPositions logs;
     private final Observer observer;
     private long[] grewAtNanos;
     private boolean[] exchanging;
@@ -72,12 +72,14 @@ final class Gossip {
             MemberTable members,
             ClusterView view,
             SelfAnnouncement own,
+            LogPositions logs,
             Observer observer) {
         this.node = node;
         this.members = members;
         this.config = config;
         this.view = view;
         this.own = own;
+        this.logs = logs;
         this.observer = observer;
         this.grewAtNanos = new long[members.size()];
         this.exchanging = new boolean[members.size()];
@@ -161,6 +163,7 @@ final class Gossip {
                 exchanging[index] = false;
                 if (reply instanceof PeerReply.GossipReply received) {
                     observer.exchanged();
+                    logs.answered(peer, received);
                     adopt(index, received.news());
                     List<Integer> wanted = new ArrayList<>(received.wanted().size());
                     for (NodeId node : received.wanted()) {
@@ -181,10 +184,13 @@ final class Gossip {
         });
     }
 
-    /** A member answers an empty digest with all that it knows, and learns nothing from it. */
+    /**
+     * Asks all reachable members, since any may have been the last to hear of this node's log. A member answers an empty digest with all that it knows,
+     * and learns nothing from it.
+     */
     void askAboutSelf(Runnable done) {
         TreeSet<NodeId> asked = new TreeSet<>();
-        for (int i = 0; i < members.size() && asked.size() < ASKED_ABOUT_SELF; i++) {
+        for (int i = 0; i < members.size(); i++) {
             if (i != members.self() && members.isPresent(i) && node.peers().reachable(members.id(i))) {
                 asked.add(members.id(i));
             }
@@ -206,6 +212,7 @@ final class Gossip {
                             config.interval(),
                             reply -> {
                                 if (reply instanceof PeerReply.GossipReply received) {
+                                    logs.answered(peer, received);
                                     received.news().items().stream()
                                             .filter(item ->
                                                     item.node() == node.self().number())
@@ -269,7 +276,8 @@ final class Gossip {
                 }
             }
         }
-        return new PeerReply.GossipReply(new GossipNews(news), wanted);
+        NodeId asker = members.id(from);
+        return new PeerReply.GossipReply(new GossipNews(news), wanted, logs.ownLsnFor(asker), logs.lsnOf(asker));
     }
 
     /**

@@ -49,6 +49,7 @@ public final class Membership implements PeerCalls.Verdicts {
     private final MemberTable members;
     private final ClusterView view;
     private final SelfAnnouncement own;
+    private final LogPositions logs;
     private final Gossip gossip;
     private final FailureDetector detector;
     private final NodeContext node;
@@ -65,7 +66,8 @@ public final class Membership implements PeerCalls.Verdicts {
         this.members = new MemberTable(node.self(), placements(node.ring().state()));
         this.view = new ClusterView(members.numbers());
         this.own = new SelfAnnouncement(node, members, view, boots, host, listener);
-        this.gossip = new Gossip(node, config, members, view, own, new Gossip.Observer() {
+        this.logs = new LogPositions(node, boots.current(), host, listener);
+        this.gossip = new Gossip(node, config, members, view, own, logs, new Gossip.Observer() {
             @Override
             public void heartbeatGrew(int index) {
                 detector().heartbeatGrew(index);
@@ -122,7 +124,12 @@ public final class Membership implements PeerCalls.Verdicts {
         return detector;
     }
 
-    /** Compares what a few reachable members know of this node with its own state. It announces nothing. */
+    /** All slots of this node are durably marked as recovering. */
+    public void recoversOldCopy() {
+        logs.recovers();
+    }
+
+    /** Compares what the reachable members know of this node with its own state. It announces nothing. */
     public void askAboutSelf(Runnable done) {
         gossip.askAboutSelf(done);
     }

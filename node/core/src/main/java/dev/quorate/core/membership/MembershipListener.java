@@ -24,6 +24,9 @@ public interface MembershipListener {
     /** Follows {@link #rolledBack} unless the disk is new. The node recovers its slots. */
     default void foundOldCopy(long own, long known) {}
 
+    /** A peer remembers that this node's log was synced beyond the end that this process found. The node recovers its slots. */
+    default void foundShorterLog(NodeId peer, long ownLsn, long knownLsn) {}
+
     /** The node's trust in its time has changed, it has set its wall clock aside or uses it again, or the clocks have begun to disagree. */
     default void clockJudged(ClockStatus before, ClockStatus now) {}
 

@@ -84,7 +84,8 @@ public final class Timekeeper {
     }
 
     private void pollLater() {
-        Duration interval = setting.trust() == Trust.AGREED ? INTERVAL : INTERVAL_WHILE_UNCONFIRMED;
+        Duration interval =
+                setting.trust() == Trust.AGREED && !clock.isBehind() ? INTERVAL : INTERVAL_WHILE_UNCONFIRMED;
         node.timers().after(interval.multipliedBy(1 + node.table().members().size() / MEMBERS_PER_INTERVAL), () -> {
             poll();
             pollLater();
@@ -99,10 +100,10 @@ public final class Timekeeper {
         }
     }
 
-    private void conclude(ClockPoll answers, boolean overdue) {
+    private void conclude(ClockPoll answers, long beganNanos, boolean overdue) {
         TimeSetting before = setting;
         ClockStatus reported = status;
-        setting = answers.conclude(before, overdue);
+        setting = answers.conclude(before, overdue).confirmedAt(answers.isDecisive() ? beganNanos : ClusterClock.NEVER);
         long offsetMillis = setting.machineOriginMillis() - setting.originMillis();
         status = new ClockStatus(
                 setting.trust(),
@@ -128,10 +129,11 @@ public final class Timekeeper {
     private final class PollRound {
         private final List<NodeId> peers;
         private final ClockPoll answers;
+        private final long beganNanos = clock.nanos();
         // Requests wait for the result, so a frozen peer must not hold it up once a majority agrees.
         private final boolean urgent = !clock.isCurrent();
         // Judged at the beginning, so that a pause of this process does not use up the last chance.
-        private final boolean overdue = clock.nanos() - startedNanos >= PATIENCE.toNanos();
+        private final boolean overdue = beganNanos - startedNanos >= PATIENCE.toNanos();
         private int awaited;
         private boolean over;
 
@@ -148,7 +150,7 @@ public final class Timekeeper {
             List<NodeId> asked = peers.stream().filter(node.peers()::answering).toList();
             awaited = asked.size();
             if (asked.isEmpty()) {
-                conclude(answers, overdue);
+                conclude(answers, beganNanos, overdue);
             }
             for (NodeId peer : asked) {
                 long askedMillis = clock.monotonicMillis();
@@ -179,7 +181,7 @@ public final class Timekeeper {
             awaited--;
             over = awaited == 0 || urgent && answers.isDecisive();
             if (over) {
-                conclude(answers, overdue);
+                conclude(answers, beganNanos, overdue);
             }
         }
     }

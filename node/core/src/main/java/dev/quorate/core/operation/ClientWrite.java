@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param fixedExpiry overrides {@code expireAfter}
  * @param carried whether an SDK has remembered the context, and the caller gave none
  * @param mutation null for a put or delete
+ * @param window null if the client gave none
  */
 public record ClientWrite(
         String bucket,
@@ -36,9 +37,50 @@ public record ClientWrite(
         @Nullable Duration expireAfter,
         boolean carried,
         @Nullable Mutation mutation,
-        @Nullable FixedExpiry fixedExpiry) {
+        @Nullable FixedExpiry fixedExpiry,
+        @Nullable AttemptWindow window) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
+
+    /** Without a window. */
+    public ClientWrite(
+            String bucket,
+            Bytes key,
+            @Nullable Bytes value,
+            Bytes contextToken,
+            Consistency consistency,
+            OptionalInt w,
+            OptionalInt pw,
+            boolean returnSiblings,
+            boolean ifAbsent,
+            Bytes requestId,
+            int attempt,
+            @Nullable Mode mode,
+            boolean ifCurrent,
+            @Nullable Duration expireAfter,
+            boolean carried,
+            @Nullable Mutation mutation,
+            @Nullable FixedExpiry fixedExpiry) {
+        this(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                carried,
+                mutation,
+                fixedExpiry,
+                null);
+    }
 
     /** Without a fixed expiry or a carried context. */
     public ClientWrite(
@@ -126,7 +168,8 @@ public record ClientWrite(
                 expireAfter,
                 carried,
                 mutation,
-                fixedExpiry);
+                fixedExpiry,
+                window);
     }
 
     /** The same key and options, with a mutation in place of the value. */
@@ -148,7 +191,30 @@ public record ClientWrite(
                 expireAfter,
                 carried,
                 change,
-                fixedExpiry);
+                fixedExpiry,
+                window);
+    }
+
+    public ClientWrite within(@Nullable AttemptWindow times) {
+        return new ClientWrite(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                carried,
+                mutation,
+                fixedExpiry,
+                times);
     }
 
     /** The size of the value or mutation. */

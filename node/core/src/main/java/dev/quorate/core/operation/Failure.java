@@ -24,6 +24,9 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
      */
     public static final String ONLY_EARLIER_ATTEMPTS = "only_earlier_attempts";
 
+    /** The detail of an attempt that has missed its {@link AttemptWindow}: the time that it would have needed. */
+    public static final String NEEDED_MILLIS = "needed_millis";
+
     /** The published reasons. {@link #nothingWritten} says whether a write can safely be retried at another node. */
     public enum Kind {
         /**
@@ -90,6 +93,15 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
     public long valueBytes() {
         try {
             return Integer.parseInt(details.getOrDefault(VALUE_BYTES, "0"));
+        } catch (NumberFormatException noNumber) {
+            return 0;
+        }
+    }
+
+    /** 0 without {@link #NEEDED_MILLIS}, or if a peer has sent no number there. */
+    public long neededMillis() {
+        try {
+            return Long.parseLong(details.getOrDefault(NEEDED_MILLIS, "0"));
         } catch (NumberFormatException noNumber) {
             return 0;
         }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param carried whether an SDK has remembered {@code seen}, and the caller gave no context
  * @param mutation null for a put or delete
  * @param level from which {@code w} was computed, and is computed again if the replicas are raised; null if the client gave a number
+ * @param window null unless the client gave one, and the bucket has the type latest
  */
 public record WriteCommand(
         Key key,
@@ -46,7 +47,8 @@ public record WriteCommand(
         boolean shortens,
         boolean carried,
         @Nullable Mutation mutation,
-        @Nullable Consistency level) {
+        @Nullable Consistency level,
+        @Nullable AttemptWindow window) {
     public WriteCommand withW(int required) {
         return with(required, requestId, expirySeconds);
     }
@@ -80,7 +82,8 @@ public record WriteCommand(
                 shortens,
                 carried,
                 mutation,
-                level);
+                level,
+                window);
     }
 
     /** The size of the value or mutation. */
@@ -95,6 +98,10 @@ public record WriteCommand(
 
     public boolean isConditional() {
         return ifAbsent || ifCurrent;
+    }
+
+    public boolean expires() {
+        return expireAfterSeconds != 0 || expirySeconds != 0 && expirySeconds != Sibling.NO_EXPIRY;
     }
 
     public boolean isDelete() {

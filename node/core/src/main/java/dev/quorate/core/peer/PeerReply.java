@@ -151,8 +151,13 @@ public sealed interface PeerReply {
     /** To {@link PeerRequest.ProbeFor}: whether the target answered the sender's ping. */
     record Probed(boolean answered) implements PeerReply {}
 
-    /** To {@link PeerRequest.GossipRound}. */
-    record GossipReply(GossipNews news, List<NodeId> wanted) implements PeerReply {}
+    /**
+     * To {@link PeerRequest.GossipRound}.
+     *
+     * @param syncedLsn up to which the log of the answering node is on its disk; 0 if it does not say
+     * @param askersLsn the last such number that the asking node has told it; 0 if there is none
+     */
+    record GossipReply(GossipNews news, List<NodeId> wanted, long syncedLsn, long askersLsn) implements PeerReply {}
 
     /**
      * To {@link PeerRequest.AskHintCredits}.

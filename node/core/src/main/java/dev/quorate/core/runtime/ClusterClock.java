@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's time on one event loop. That is the machine's wall clock for as long as this stays close to the time that the members have agreed on.
@@ -19,6 +20,18 @@ public final class ClusterClock implements Clock {
 
     private static final int MAX_WAITING = 16_384;
 
+    /** The times of two healthy nodes differ by no more than this. */
+    private static final long MOST_SPREAD_MILLIS = 2 * TOLERANCE_MILLIS;
+
+    /** A time that was dismissed causes no further doubt, until no peer has named it for so long. */
+    private static final long DISMISSED_FOR_NANOS = 10_000_000_000L;
+
+    /** After a pause, the peers are connected again within this time. If no majority decides by then, as in a cluster of two, the node keeps its time. */
+    private static final long LONGEST_DOUBT_NANOS = 30_000_000_000L;
+
+    /** For a moment of the monotonic clock that has not occurred. */
+    public static final long NEVER = Long.MIN_VALUE;
+
     /** How far a node can rely on its time. */
     public enum Trust {
         /** The node has started, and has found neither a member that knows the time nor a majority of clocks that agree. */
@@ -34,23 +47,49 @@ public final class ClusterClock implements Clock {
      * @param machineOriginMillis that of the machine's wall clock when the poll began
      * @param slackMillis the wall clock is used while it is at most this far from the cluster's time
      * @param doubtMillis by which the clocks of all other members that answer are behind this time; 0 once it is agreed
+     * @param confirmedNanos when the poll began, if a majority of the clocks has agreed in it; else {@link #NEVER}
      */
     public record TimeSetting(
-            Trust trust, long originMillis, long machineOriginMillis, long slackMillis, long doubtMillis) {
+            Trust trust,
+            long originMillis,
+            long machineOriginMillis,
+            long slackMillis,
+            long doubtMillis,
+            long confirmedNanos) {
         public static final TimeSetting AT_START = new TimeSetting(Trust.UNKNOWN, 0, 0, ANY_SLACK, ANY_DOUBT);
+
+        public TimeSetting(
+                Trust trust, long originMillis, long machineOriginMillis, long slackMillis, long doubtMillis) {
+            this(trust, originMillis, machineOriginMillis, slackMillis, doubtMillis, NEVER);
+        }
+
+        public TimeSetting confirmedAt(long nanos) {
+            return new TimeSetting(trust, originMillis, machineOriginMillis, slackMillis, doubtMillis, nanos);
+        }
     }
 
     /** What a node tells a peer about its clocks, in Unix milliseconds. */
     public record ClockReading(long machineMillis, long clusterMillis, boolean agreed) {}
 
+    /** A peer has had a later time than this node, which would have that origin here. */
+    private record Lead(long originMillis, long heardNanos) {}
+
     private final Clock machine;
     private final Metrics.Counter notHeld;
+    private final Metrics.Counter leads;
     private final List<Runnable> waiting = new ArrayList<>();
     private TimeSetting setting = TimeSetting.AT_START;
     private Runnable askForPoll = () -> {};
+    // Null unless the polls have neither followed nor refuted it.
+    private @Nullable Lead lead;
+    private boolean leadAwaitsPoll;
+    private @Nullable Lead dismissed;
+    private long leaps;
+    private long lastLeapNanos = NEVER;
 
     public ClusterClock(Clock machine, Metrics metrics) {
         this.machine = machine;
+        this.leads = metrics.counter("clock_doubts_total", "Times that a peer was over two seconds ahead of this node");
         this.notHeld = metrics.counter(
                 "clock_waits_refused_total", "Requests that could not wait for a poll of the clocks: too many");
     }
@@ -84,7 +123,56 @@ public final class ClusterClock implements Clock {
     }
 
     public ClockReading reading() {
-        return new ClockReading(machine.wallMillis(), wallMillis(), isAgreed() && isCurrent());
+        return new ClockReading(machine.wallMillis(), wallMillis(), isConfirmed());
+    }
+
+    private boolean isConfirmed() {
+        return isAgreed() && isCurrent() && !isBehind();
+    }
+
+    /** The time that answers to peers carry; 0 if this node does not vouch for it. */
+    public long confirmedMillis() {
+        return isConfirmed() ? wallMillis() : 0;
+    }
+
+    /**
+     * A peer's answers have come with its {@link #confirmedMillis}. A hypervisor can stop both clocks of this machine, and then only such a time shows
+     * that this one is behind (clocks.md Z6).
+     */
+    public void heard(long peerMillis) {
+        if (lead != null || !followsMembers() || peerMillis <= wallMillis() + MOST_SPREAD_MILLIS) {
+            return;
+        }
+        Lead found = new Lead(peerMillis - monotonicMillis(), nanos());
+        if (dismissed != null
+                && found.originMillis - dismissed.originMillis <= MOST_SPREAD_MILLIS
+                && found.heardNanos - dismissed.heardNanos <= DISMISSED_FOR_NANOS) {
+            dismissed = new Lead(Math.max(dismissed.originMillis, found.originMillis), found.heardNanos);
+        } else {
+            leads.increment();
+            lead = found;
+            leadAwaitsPoll = true;
+            afterPoll(() -> {});
+        }
+    }
+
+    private boolean followsMembers() {
+        return isAgreed() && setting.slackMillis() != ANY_SLACK;
+    }
+
+    /** Whether a peer is ahead, and no majority of the clocks has decided between the two since. */
+    public boolean isBehind() {
+        return lead != null;
+    }
+
+    /** How often a poll has shown that the time was behind. What was dated before that may be too early. */
+    public long leaps() {
+        return leaps;
+    }
+
+    /** Whether one of the {@link #leaps} was at that moment of the monotonic clock, or later. */
+    public boolean hasLeaptSince(long nanos) {
+        return lastLeapNanos >= nanos;
     }
 
     /** Whether clients may be served by this time. */
@@ -103,11 +191,12 @@ public final class ClusterClock implements Clock {
     }
 
     /**
-     * Whether the time is known, and the wall clock has not jumped ahead since the last poll. The monotonic clock stands still while a machine is
-     * suspended, so after such a jump only the other members can tell which of the two is right.
+     * Whether the time is known, and neither the wall clock nor a peer has jumped ahead since the last poll. The monotonic clock stands still while a
+     * machine is suspended, so after such a jump only the other members can tell which of the two is right.
      */
     public boolean isCurrent() {
         return isKnown()
+                && !leadAwaitsPoll
                 && (setting.slackMillis() == ANY_SLACK
                         || machine.wallMillis() - monotonicMillis() - setting.machineOriginMillis()
                                 <= TOLERANCE_MILLIS);
@@ -132,9 +221,31 @@ public final class ClusterClock implements Clock {
     }
 
     public void set(TimeSetting concluded) {
+        boolean leapt = followsMembers()
+                && concluded.originMillis() - setting.originMillis()
+                        > (lead == null ? MOST_SPREAD_MILLIS : TOLERANCE_MILLIS);
+        if (leapt) {
+            leaps++;
+            lastLeapNanos = nanos();
+        }
         setting = concluded;
+        judgeLead();
         List<Runnable> released = List.copyOf(waiting);
         waiting.clear();
         released.forEach(Runnable::run);
+    }
+
+    /** A poll from before the lead refutes nothing: its answers may be from before a pause that no clock here has measured. */
+    private void judgeLead() {
+        leadAwaitsPoll = false;
+        if (lead == null) {
+            return;
+        }
+        if (!followsMembers() || lead.originMillis - setting.originMillis() <= TOLERANCE_MILLIS) {
+            lead = null;
+        } else if (setting.confirmedNanos() > lead.heardNanos || nanos() - lead.heardNanos > LONGEST_DOUBT_NANOS) {
+            dismissed = new Lead(lead.originMillis, nanos());
+            lead = null;
+        }
     }
 }

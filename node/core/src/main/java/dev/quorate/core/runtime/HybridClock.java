@@ -47,6 +47,11 @@ public final class HybridClock {
         return Math.max(last, ofMillis(clock.wallMillis()));
     }
 
+    /** How far the times that it issues are ahead of that reading of the wall clock. */
+    public long leadMillis(long wallMillis) {
+        return Math.max(0, millisOf(last) - wallMillis);
+    }
+
     /** The present by the wall clock alone. */
     public long wall() {
         return ofMillis(clock.wallMillis());

@@ -114,6 +114,11 @@ public final class ShardStorage implements Storage {
     }
 
     @Override
+    public long syncedLsn() {
+        return shared.syncedLsn();
+    }
+
+    @Override
     public CompletionStage<Durable> barrier() {
         return shared().barrier();
     }

@@ -45,6 +45,9 @@ public interface Storage {
      */
     CompletionStage<Durable> barrier();
 
+    /** The log sequence number up to which the writes of all loops are on disk. No crash lowers it. */
+    long syncedLsn();
+
     /** Whether a write of this kind may be committed now; null when it may. */
     @Nullable
     Pressure refusal(WriteKind kind);

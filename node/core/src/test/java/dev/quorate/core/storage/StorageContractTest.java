@@ -105,6 +105,13 @@ public abstract class StorageContractTest {
     }
 
     @Test
+    void theSyncedPositionGrowsWithADurableCommit() {
+        long before = host().<Long>onLoop(() -> host().storage().syncedLsn());
+        commit(WriteBatch.put(Table.DATA, key("a"), value("1")));
+        assertThat(host().<Long>onLoop(() -> host().storage().syncedLsn())).isGreaterThan(before);
+    }
+
+    @Test
     void newestCommitWins() {
         commit(WriteBatch.put(Table.DATA, key("a"), value("1")));
         commit(WriteBatch.put(Table.DATA, key("a"), value("2")));

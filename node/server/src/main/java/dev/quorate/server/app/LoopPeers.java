@@ -70,8 +70,7 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
                 identity,
                 requests,
                 this,
-                shard::load,
-                router::share,
+                new PeerGrpcService.AnswerHeader(shard::load, router::share, router.time()::confirmedMillis),
                 Optional.of(linkPort));
         shard.monitor().onShareChange(service::shareChanged);
     }
@@ -152,6 +151,11 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
     @Override
     public void onShare(NodeId peer, int share) {
         router.peers().onShare(peer, share);
+    }
+
+    @Override
+    public void onTime(long clusterMillis) {
+        router.time().heard(clusterMillis);
     }
 
     @Override

@@ -3,10 +3,12 @@ package dev.quorate.simulation.check;
 import dev.quorate.core.Shard;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.simulation.world.Deployment;
+import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
+import java.util.List;
 
 /**
  * Watches the time of the nodes in a cluster whose values expire.
@@ -24,18 +26,25 @@ final class ClockWitness {
     private final SimCluster cluster;
     private final Findings findings;
     private final boolean keepsTime;
+    private final List<Integer> paused;
 
     ClockWitness(SimWorld world, SimCluster cluster, Findings findings) {
         this.world = world;
         this.cluster = cluster;
         this.findings = findings;
         this.keepsTime = cluster.deployment().expires() && cluster.keepsTime();
+        this.paused = cluster.settings().spec().faults().stream()
+                .filter(fault -> fault.kind() == Fault.Kind.MACHINE_PAUSE)
+                .map(Fault::machine)
+                .toList();
     }
 
     void committing(SimProcess process) {
         if (keepsTime) {
             ClusterClock clock = process.shard().replica().node().time();
-            if (clock.isKnown()) {
+            // A machine that has stood still cannot know that before it hears from a peer. I20 judges what it
+            // acknowledges.
+            if (clock.isKnown() && !(paused.contains(process.machine()) && clock.leaps() == 0)) {
                 checkTime("I44", process, clock);
             }
         }

@@ -238,6 +238,11 @@ final class PlanBuilder {
         return WrongClocks.addTo(Limps.addTo(new Plan(clusters, links, workloads)));
     }
 
+    /** Without further faults. */
+    Plan buildExactly(List<Workload<?>> workloads) {
+        return new Plan(clusters, LinkSpec.NONE, workloads);
+    }
+
     private int machineOf(ClusterSpec cluster) {
         return 1 + random.nextInt(cluster.setup().nodes());
     }

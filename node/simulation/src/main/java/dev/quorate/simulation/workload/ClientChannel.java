@@ -1,5 +1,6 @@
 package dev.quorate.simulation.workload;
 
+import dev.quorate.core.Shard;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -10,7 +11,6 @@ import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -113,17 +113,14 @@ final class ClientChannel {
                 reply -> ended.run());
     }
 
-    /** The share that the node announces on the client's connection; empty if no message can come from there now. */
-    OptionalInt shareOf(SimCluster cluster, int node) {
+    /** The shard at which the client's connection ends; null if no message can come from there now. */
+    @Nullable
+    Shard shardAt(SimCluster cluster, int node) {
         SimProcess process = cluster.process(node);
         if (process == null || process.loop(lane).paused() || !cluster.reachesClients(node)) {
-            return OptionalInt.empty();
+            return null;
         }
-        return OptionalInt.of(process.core()
-                .shards()
-                .get(process.loop(lane).index())
-                .monitor()
-                .share());
+        return process.core().shards().get(process.loop(lane).index());
     }
 
     private void answer(

@@ -7,10 +7,12 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.world.SimRandom;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -27,13 +29,20 @@ final class MergingSession {
     private final Key key;
     private final SortedSet<Long> acknowledged = new TreeSet<>();
     private final SortedSet<Long> unknown = new TreeSet<>();
-    // Writes with an attempt that may still arrive after later ones.
-    private final SortedSet<Long> straggling = new TreeSet<>();
+    private final SortedSet<Long> deletes = new TreeSet<>();
+    // Items of a set whose adds have left no attempt behind, those that a removal has named, and those that it has
+    // surely removed.
+    private final SortedSet<Long> removable = new TreeSet<>();
+    private final SortedSet<Long> named = new TreeSet<>();
+    private final SortedSet<Long> removed = new TreeSet<>();
+    private final boolean removes;
     private Bytes context = Bytes.EMPTY;
     private long writes;
     private boolean busy;
 
-    MergingSession(RoutedClient client, Findings findings, Bucket bucket, String name) {
+    /** @param removes whether latest values are also deleted, and items removed */
+    MergingSession(RoutedClient client, Findings findings, Bucket bucket, String name, boolean removes) {
+        this.removes = removes;
         this.client = client;
         this.findings = findings;
         this.bucket = bucket;
@@ -53,12 +62,24 @@ final class MergingSession {
 
     private void write(long number) {
         busy = true;
-        Bytes seen = context;
-        boolean overwrites = bucket.type() == BucketType.LATEST || bucket.type() == BucketType.SET;
+        // The next write of a latest value may come from a client that knows nothing of this one.
+        Bytes seen = bucket.type() == BucketType.LATEST && number % 3 != 0 ? Bytes.EMPTY : context;
+        CallKind kind = switch (bucket.type()) {
+            case LATEST -> CallKind.WINDOWED;
+            case SET -> CallKind.OVERWRITING;
+            default -> CallKind.BOUND_TO_BOOT;
+        };
+        if (removes && kind == CallKind.WINDOWED && number % 4 == 0) {
+            deletes.add(number);
+        }
+        List<Long> leaving = List.copyOf(removable);
+        named.addAll(leaving);
+        removable.clear();
         client.call(
                 key,
-                overwrites ? CallKind.OVERWRITING : CallKind.BOUND_TO_BOOT,
-                (router, attempt, timeout) -> router.write(message(number, seen, attempt), timeout),
+                kind,
+                (router, attempt, window, timeout) ->
+                        router.write(message(number, leaving, seen, attempt).within(window), timeout),
                 call -> {
                     busy = false;
                     ClientAnswer answer = call.answer();
@@ -68,23 +89,35 @@ final class MergingSession {
                     } else if (call.outcome() == null) {
                         unknown.add(number);
                     }
-                    if (call.mayStraggle()) {
-                        straggling.add(number);
+                    if (answer != null && answer.report().overwrite() != Overwrite.UNKNOWN) {
+                        removed.addAll(leaving);
+                    }
+                    if (answer != null
+                            && removes
+                            && kind == CallKind.OVERWRITING
+                            && number % 2 == 0
+                            && !call.mayStraggle()) {
+                        removable.add(number);
                     }
                 });
     }
 
-    private ClientWrite message(long number, Bytes seen, int attempt) {
+    private ClientWrite message(long number, List<Long> leaving, Bytes seen, int attempt) {
         Bytes text = Bytes.utf8(Long.toString(number));
         Mutation mutation = switch (bucket.type()) {
             case COUNTER -> new Mutation.Increment(1);
-            case SET -> new Mutation.SetUpdate(List.of(text), List.of());
+            case SET ->
+                new Mutation.SetUpdate(
+                        List.of(text),
+                        leaving.stream()
+                                .map(item -> Bytes.utf8(item.toString()))
+                                .toList());
             default -> null;
         };
         ClientWrite write = new ClientWrite(
                 bucket.name(),
                 key.bytes(),
-                mutation == null ? text : Bytes.EMPTY,
+                deletes.contains(number) ? null : text,
                 mutation == null ? seen : Bytes.EMPTY,
                 Consistency.DEFAULT,
                 OptionalInt.empty(),
@@ -101,7 +134,7 @@ final class MergingSession {
         busy = true;
         OptionalInt none = OptionalInt.empty();
         ClientGet get = new ClientGet(bucket.name(), key.bytes(), Consistency.DEFAULT, none, none, null, null);
-        client.call(key, CallKind.READ, (router, attempt, timeout) -> router.get(get, timeout), call -> {
+        client.call(key, CallKind.READ, (router, attempt, window, timeout) -> router.get(get, timeout), call -> {
             busy = false;
             ClientAnswer answer = call.answer();
             if (answer != null && !answer.partial()) {
@@ -119,7 +152,8 @@ final class MergingSession {
             long extra = (shown.isEmpty() ? 0 : shown.get(0)) - acknowledged.size();
             require(extra >= 0 && extra <= unknown.size(), "I31", shown);
         } else if (bucket.type() == BucketType.SET) {
-            require(written && shown.containsAll(acknowledged), "I32", shown);
+            boolean complete = acknowledged.stream().allMatch(item -> shown.contains(item) || named.contains(item));
+            require(written && complete && Collections.disjoint(shown, removed), "I32", shown);
         } else if (bucket.type() == BucketType.LATEST) {
             require(written && shown.size() <= 1 && showsLastWrite(shown), "I30", shown);
         } else {
@@ -127,9 +161,11 @@ final class MergingSession {
         }
     }
 
+    /** Only a write whose caller was told that its outcome is unknown may show in the place of the last acknowledged one. */
     private boolean showsLastWrite(List<Long> shown) {
         return acknowledged.isEmpty()
-                || shown.stream().anyMatch(number -> number >= acknowledged.last() || straggling.contains(number));
+                || (shown.isEmpty() ? deletes : shown)
+                        .stream().anyMatch(number -> number.equals(acknowledged.last()) || unknown.contains(number));
     }
 
     private void require(boolean holds, String invariant, List<Long> shown) {

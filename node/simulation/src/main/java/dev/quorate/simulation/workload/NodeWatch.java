@@ -1,6 +1,8 @@
 package dev.quorate.simulation.workload;
 
+import dev.quorate.core.Shard;
 import dev.quorate.core.peer.OwnerOrder;
+import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
 
@@ -23,6 +25,8 @@ final class NodeWatch {
     private boolean pinging;
     private long lastPingNanos;
     private long lowestPingNanos = KEEPALIVE_NANOS;
+    private long originMillis;
+    private long hybridMillis;
 
     NodeWatch(SimWorld world, SimCluster cluster, ClientChannel channel, int node) {
         this.world = world;
@@ -34,11 +38,26 @@ final class NodeWatch {
 
     /** Call every few milliseconds. It stands for the message by which a node pushes a new share. */
     void receiveShare() {
-        channel.shareOf(cluster, node).ifPresent(announced -> share = announced);
+        Shard shard = channel.shardAt(cluster, node);
+        if (shard != null) {
+            share = shard.monitor().share();
+        }
     }
 
     void heard() {
         heardAtNanos = world.now();
+        Shard shard = channel.shardAt(cluster, node);
+        if (shard != null) {
+            LocalReplica replica = shard.replica();
+            long timeMillis = replica.node().clock().wallMillis();
+            originMillis = timeMillis - world.now() / MILLI;
+            hybridMillis = timeMillis + replica.hybridClock().leadMillis(timeMillis);
+        }
+    }
+
+    /** The time that the node would give a write now, as far as its last message tells. */
+    long estimateMillis() {
+        return Math.max(originMillis + world.now() / MILLI, hybridMillis);
     }
 
     /** A call waits for this node since then. */

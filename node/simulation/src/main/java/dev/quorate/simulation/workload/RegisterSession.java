@@ -76,7 +76,7 @@ final class RegisterSession {
         client.call(
                 key,
                 kind,
-                (router, attempt, timeout) -> recorded.attempt(attempt, bucket.name(), name(), timeout)
+                (router, attempt, window, timeout) -> recorded.attempt(attempt, bucket.name(), name(), timeout)
                         .apply(router),
                 call -> {
                     calls--;

@@ -3,6 +3,7 @@ package dev.quorate.simulation.workload;
 import dev.quorate.core.Router;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -31,6 +32,9 @@ final class RoutedCall {
 
     private static final long BACKOFF_NANOS = 50 * MILLI;
 
+    /** So many attempts that have missed their windows are repeated at once. */
+    private static final int FREE_MISSES = 6;
+
     /** After these, the next untried owner is asked at once. */
     private static final Set<Failure.Kind> MOVING =
             EnumSet.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, Failure.Kind.NODE_DRAINING, Failure.Kind.NODE_STARTING);
@@ -41,7 +45,8 @@ final class RoutedCall {
 
     /** Gives one attempt to a node. */
     interface Request {
-        CompletionStage<Result<ClientAnswer>> send(Router router, int attempt, Duration timeout);
+        CompletionStage<Result<ClientAnswer>> send(
+                Router router, int attempt, @Nullable AttemptWindow window, Duration timeout);
     }
 
     /** The call at one node. */
@@ -51,6 +56,7 @@ final class RoutedCall {
         private final long boot;
         private boolean open = true;
         private boolean refused;
+        private long untilMillis;
         private String ending = "is open";
 
         private Attempt(int node, long sentNanos, long boot) {
@@ -82,6 +88,9 @@ final class RoutedCall {
     private boolean hedged;
     private boolean over;
     private long endNanos;
+    private long neededMillis;
+    private int windowsMissed;
+    private long windowNanos = PATIENCE_NANOS;
 
     RoutedCall(RoutedClient client, Key key, CallKind kind, Request request, Consumer<RoutedCall> then) {
         this.client = client;
@@ -113,7 +122,7 @@ final class RoutedCall {
         return answer != null || unknown == null && refusal.kind() == Failure.Kind.PRECONDITION_FAILED;
     }
 
-    /** Whether an attempt may be applied after the end of the call. A call that is answered quickly and without a failure must leave none behind. */
+    /** Whether a change of a set may be applied after the end of its call. One that is answered quickly and without a failure must leave no attempt behind. */
     boolean mayStraggle() {
         return unknown != null || endNanos - startNanos >= PATIENCE_NANOS && attemptsInDoubt() > 1;
     }
@@ -145,7 +154,8 @@ final class RoutedCall {
     void look() {
         for (Attempt waiting : attempts.stream().filter(attempt -> attempt.open).toList()) {
             client.watchOf(waiting.node).awaitedSince(waiting.sentNanos);
-            boolean overdue = kind == CallKind.OVERWRITING && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
+            boolean overdue = (kind == CallKind.OVERWRITING || kind == CallKind.WINDOWED)
+                    && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
             if (!hedged && !concluded && leftNanos() > 0 && (overdue || mayHedge())) {
                 hedgeIfWorthIt(waiting.node);
             } else if (isStuckHedge(waiting) && isWorthLeaving(waiting.node)) {
@@ -215,14 +225,30 @@ final class RoutedCall {
         int number = 1 + attemptsInDoubt();
         Duration timeout = Duration.ofNanos(leftNanos());
         Attempt attempt = new Attempt(node, client.world.now(), bootOf(node));
+        AttemptWindow window = kind == CallKind.WINDOWED ? windowOf(attempt) : null;
         attempts.add(attempt);
         client.channel.call(
                 client.cluster,
                 node,
                 timeout.toNanos(),
-                process -> request.send(process.router(), number, timeout),
+                process -> request.send(process.router(), number, window, timeout),
                 kind != CallKind.READ,
                 reply -> ended(attempt, reply));
+    }
+
+    private AttemptWindow windowOf(Attempt next) {
+        long afterMillis = lastUntilMillis();
+        long fromMillis = Math.max(client.watchOf(next.node).estimateMillis(), Math.max(afterMillis, neededMillis));
+        next.untilMillis = fromMillis + windowNanos / MILLI;
+        return new AttemptWindow(afterMillis, next.untilMillis);
+    }
+
+    /** The end of the last window that may have been used; 0 if there is none. */
+    private long lastUntilMillis() {
+        return attempts.stream()
+                .filter(each -> !each.refused)
+                .mapToLong(each -> each.untilMillis)
+                .reduce(0, Math::max);
     }
 
     private void ended(Attempt attempt, ClientChannel.Reply reply) {
@@ -242,7 +268,10 @@ final class RoutedCall {
         Failure failure = result.match(given -> null, failed -> failed);
         attempt.ending = (failure == null ? "was answered" : "got " + failure) + " after "
                 + (client.world.now() - attempt.sentNanos) / MILLI + " ms";
-        if (failure == null) {
+        if (failure == null && attempt.untilMillis < lastUntilMillis()) {
+            // A later attempt could still replace the next write.
+            failed(attempt, Failure.of(Failure.Kind.DEADLINE));
+        } else if (failure == null) {
             answer = ((Result.Answered<ClientAnswer>) result).answer();
             end();
         } else {
@@ -258,6 +287,11 @@ final class RoutedCall {
             refusal = failure;
         }
         concluded |= FINAL.contains(failure.kind());
+        neededMillis = Math.max(neededMillis, failure.neededMillis());
+        boolean missed = failure.neededMillis() != 0 && attempt == attempts.get(attempts.size() - 1);
+        if (missed) {
+            windowNanos = 2 * Math.max(windowNanos, client.world.now() - attempt.sentNanos);
+        }
         // No refusal ends the call while an attempt is open, which may be applied, or may have caused the refusal
         // (limping.md K6).
         int open = (int) attempts.stream().filter(each -> each.open).count();
@@ -266,6 +300,9 @@ final class RoutedCall {
             if (open == 0) {
                 end();
             }
+        } else if (missed && ++windowsMissed <= FREE_MISSES && mayMove) {
+            client.counts.met("routed_windows_missed");
+            send(best());
         } else if (MOVING.contains(failure.kind()) && mayMove && triesAt(best()) == 0) {
             client.counts.met("routed_refusals_moved");
             send(best());

@@ -93,7 +93,8 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
             }
             if (bucket.type() != BucketType.LINEARIZABLE) {
                 for (int number = 0; number < keys; number++) {
-                    merging.add(new MergingSession(client, stage.findings(), bucket, stage.key(name + number)));
+                    merging.add(new MergingSession(
+                            client, stage.findings(), bucket, stage.key(name + number), scene == Scene.ROUGH));
                 }
                 return;
             }

@@ -126,6 +126,10 @@ public record Fault(
         /** A wall clock is wrong by seconds to years, if the wrong ones stay a minority. A third of them is never corrected, not even by the healing. */
         WRONG_CLOCK,
         /** All wall clocks are wrong by the same seconds to years. */
-        ALL_CLOCKS_WRONG
+        ALL_CLOCKS_WRONG,
+        /** A hypervisor stops a machine with both its clocks, which then continue where they stopped (clocks.md Z6). */
+        MACHINE_PAUSE,
+        /** A disk is copied. When the fault ends, its machine starts on the copy, and nobody tells the node (rules.md A25). */
+        SNAPSHOT
     }
 }

@@ -30,7 +30,8 @@ final class Faults {
             Fault.Kind.WIPED_DISK,
             Fault.Kind.REDUNDANT_DISK_WIPED,
             Fault.Kind.OLD_COPY,
-            Fault.Kind.RECOVERED_COPY);
+            Fault.Kind.RECOVERED_COPY,
+            Fault.Kind.SNAPSHOT);
 
     /** The faults of one machine. */
     private static final class Victim {
@@ -144,6 +145,7 @@ final class Faults {
             case POWER_LOSS -> victim.awaitsUnsynced = fault;
             case COORDINATOR_CRASH -> victim.awaitsAcknowledgement = fault;
             case PAUSE -> pause(process, fault);
+            case MACHINE_PAUSE -> pauseMachine(machine, fault);
             case LOOP_PAUSE -> pauseOneLoop(process, fault);
             case PARTITION -> networkFaults.halves(fault);
             case ONE_WAY_PARTITION -> networkFaults.oneWay(fault);
@@ -182,7 +184,7 @@ final class Faults {
             case REDUNDANT_DISK_WIPED ->
                 redundantDisks.emptyFor(machine, ring.latest()).ifPresent(disk -> startOn(machine, disk, fault));
             case OLD_COPY -> restoreOldCopy(machine, fault);
-            case RECOVERED_COPY -> recoverCopy(machine, fault);
+            case RECOVERED_COPY, SNAPSHOT -> recoverCopy(machine, fault);
             case SLOW_SYNCS -> limpingFaults.slowSyncs(machine, new Limp(fault));
             case STALLED_DISK -> limpingFaults.stallDisk(machine, new Limp(fault));
             case SHORT_PAUSES -> limpingFaults.pauseOften(machine, new Limp(fault));
@@ -281,6 +283,18 @@ final class Faults {
         calendar.later(fault, () -> resume(process));
     }
 
+    private void pauseMachine(SimMachine machine, Fault fault) {
+        SimProcess process = machine.process();
+        if (process != null) {
+            long nanos = machine.clock().nanos();
+            process.loop().siblings().forEach(SimEventLoop::pause);
+            calendar.later(fault, () -> {
+                machine.clock().continueFrom(nanos);
+                resume(process);
+            });
+        }
+    }
+
     private void pauseOneLoop(@Nullable SimProcess process, Fault fault) {
         if (process != null) {
             SimEventLoop loop = process.loop(fault.pick());
@@ -309,7 +323,11 @@ final class Faults {
 
     private void recoverCopy(SimMachine machine, Fault fault) {
         SimDisk copy = machine.disk().copy();
-        copy.declareOldCopy(true);
+        if (fault.kind() == Fault.Kind.SNAPSHOT) {
+            copy.markAsSnapshot();
+        } else {
+            copy.declareOldCopy(true);
+        }
         ringsOfCopies.put(machine.number(), redundantDisks.ringOf(copy));
         calendar.later(fault, () -> {
             redundantDisks
@@ -362,9 +380,10 @@ final class Faults {
         }
         room.stop(process);
         // A node on an empty disk completes exchanges with all other owners. A node on an old disk may not know that
-        // it lacks data, unless the operator says so (rules.md A7, A21).
+        // it lacks data, unless the operator or a peer says so (rules.md A7, A21, A25).
         boolean empty = disk.table(Table.META).isEmpty();
-        room.replaceDisk(machine, disk, empty || disk.isDeclaredOldCopy() ? consultedWhenEmpty : 0);
+        room.replaceDisk(
+                machine, disk, empty || disk.isDeclaredOldCopy() || disk.isSnapshot() ? consultedWhenEmpty : 0);
         if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault, setup.w())) {
             room.end(machine, 1, fault.pick() % 5 == 0);
             calendar.later(fault, () -> newDisks.join(machine, fault));

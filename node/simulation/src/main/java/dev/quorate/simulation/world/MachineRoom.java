@@ -10,9 +10,11 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.storage.WriteBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class MachineRoom {
 
     private static final double RUNS_WITH_MOVES = 0.3;
     private static final double MOVES = 0.4;
+
+    /** A server tries to connect to all peers before it asks them about its disk. */
+    private static final Duration CONNECTING = Duration.ofMillis(200);
 
     private final SimWorld world;
     private final Setup setup;
@@ -198,7 +203,7 @@ public final class MachineRoom {
             observer.adopted(process.name(), now);
             ring.adopted(now);
         });
-        loop.execute(() -> start(core, machine.disk()).whenComplete((ready, failure) -> {
+        loop.execute(() -> start(core, loop, machine.disk()).whenComplete((ready, failure) -> {
             if (failure != null && !storage.failed()) {
                 world.defect(new IllegalStateException("n" + machine.number() + " does not start", failure));
             }
@@ -211,7 +216,16 @@ public final class MachineRoom {
         network.connect(process);
     }
 
-    private CompletionStage<Void> start(NodeCore core, SimDisk disk) {
+    private CompletionStage<Void> start(NodeCore core, SimEventLoop loop, SimDisk disk) {
+        if (disk.isSnapshot()) {
+            CompletableFuture<Void> connected = new CompletableFuture<>();
+            loop.after(CONNECTING, () -> connected.complete(null));
+            metrics.met("snapshots_started");
+            return core.recall()
+                    .thenCompose(loaded -> connected)
+                    .thenCompose(tried -> core.checkForOldCopy())
+                    .thenCompose(asked -> core.serve());
+        }
         if (!disk.isDeclaredOldCopy()) {
             return core.start();
         }

@@ -24,11 +24,19 @@ public interface Receiver {
     /** An answer has brought the share of its sender. */
     default void onShare(NodeId peer, int share) {}
 
+    /** The time that its answers carry; 0 for none. */
+    default long confirmedMillis() {
+        return 0;
+    }
+
+    /** An answer has brought the time of its sender. */
+    default void onTime(long clusterMillis) {}
+
     static Receiver of(Router router) {
         return of(router, true);
     }
 
-    /** @param tellsTime false for a former release, whose answers to pings have no clocks */
+    /** @param tellsTime false for a former release, whose answers have no clocks */
     static Receiver of(Router router, boolean tellsTime) {
         return new Receiver() {
             @Override
@@ -56,6 +64,16 @@ public interface Receiver {
             @Override
             public void onShare(NodeId peer, int share) {
                 router.peers().onShare(peer, share);
+            }
+
+            @Override
+            public long confirmedMillis() {
+                return tellsTime ? router.time().confirmedMillis() : 0;
+            }
+
+            @Override
+            public void onTime(long clusterMillis) {
+                router.time().heard(clusterMillis);
             }
 
             @Override

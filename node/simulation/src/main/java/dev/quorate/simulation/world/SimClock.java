@@ -13,6 +13,7 @@ public final class SimClock implements Clock {
     private long offsetMillis;
     private long errorMillis;
     private long highestMillis;
+    private long stoodStillNanos;
 
     /** @param rate seconds on this machine per second of the world */
     public SimClock(SimWorld world, long offsetMillis, double rate) {
@@ -23,17 +24,30 @@ public final class SimClock implements Clock {
 
     @Override
     public long nanos() {
+        return rightNanos() - stoodStillNanos;
+    }
+
+    private long rightNanos() {
         return (long) (world.now() * rate);
+    }
+
+    /** Both clocks go back to that reading of the monotonic one, since which nothing has run on the machine. */
+    void continueFrom(long nanos) {
+        stoodStillNanos = rightNanos() - nanos;
+    }
+
+    long stoodStillNanos() {
+        return stoodStillNanos;
     }
 
     @Override
     public long wallMillis() {
-        return rightMillis() + errorMillis;
+        return rightMillis() + errorMillis - stoodStillNanos / 1_000_000;
     }
 
     /** Without the error. */
     long rightMillis() {
-        return EPOCH_MILLIS + offsetMillis + nanos() / 1_000_000;
+        return EPOCH_MILLIS + offsetMillis + rightNanos() / 1_000_000;
     }
 
     /** The time that a clock without offset, drift or error shows. */

@@ -20,6 +20,7 @@ public final class SimDisk {
     private long boot;
     private boolean hadSeveralLoops;
     private boolean declaredOldCopy;
+    private boolean snapshot;
     private @Nullable RingState admitted;
 
     public SimDisk() {
@@ -108,6 +109,15 @@ public final class SimDisk {
 
     void declareOldCopy(boolean declared) {
         declaredOldCopy = declared;
+    }
+
+    /** Whether it is a copy that its node has to recognise by itself. */
+    boolean isSnapshot() {
+        return snapshot;
+    }
+
+    void markAsSnapshot() {
+        snapshot = true;
     }
 
     boolean hadSeveralLoops() {

@@ -40,9 +40,38 @@ public final class SimEventLoop implements EventLoop {
 
     @Override
     public Timer after(Duration delay, Runnable task) {
-        SimWorld.Event event = world.after(
-                clock.worldNanos(Math.max(0, delay.toNanos())), lane, SimWorld.EventKind.TIMER, () -> run(task));
-        return event::cancel;
+        return new Alarm(Math.max(0, delay.toNanos()), task);
+    }
+
+    /** A timer, which waits longer if the clock stands still meanwhile. */
+    private final class Alarm implements Timer {
+        private final long dueNanos;
+        private final Runnable task;
+        private SimWorld.Event event;
+
+        Alarm(long delayNanos, Runnable task) {
+            this.dueNanos = clock.nanos() + delayNanos;
+            this.task = task;
+            this.event = schedule();
+        }
+
+        private SimWorld.Event schedule() {
+            return world.after(
+                    clock.worldNanos(dueNanos - clock.nanos()), lane, SimWorld.EventKind.TIMER, () -> run(this::ring));
+        }
+
+        private void ring() {
+            if (clock.stoodStillNanos() > 0 && clock.nanos() < dueNanos) {
+                event = schedule();
+            } else {
+                task.run();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            event.cancel();
+        }
     }
 
     /** Runs a task from outside on this loop, now. */

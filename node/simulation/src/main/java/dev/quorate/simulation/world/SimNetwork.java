@@ -255,6 +255,7 @@ public final class SimNetwork {
         PeerRequest request = call.request;
         NodeId peer = nameOf(connection.callee);
         int share = connection.callee.receiver().share();
+        long clusterMillis = connection.callee.receiver().confirmedMillis();
         return new SimMessage(peer, nameOf(connection.caller), request, reply, false, () -> {
             // Delivered even if the connection has broken meanwhile: core has to ignore the answer by its connection
             // number.
@@ -264,6 +265,7 @@ public final class SimNetwork {
                         situations.happened(Situation.ANSWER_ON_A_DEAD_LINK);
                     }
                     connection.caller.receiver().onShare(peer, share);
+                    connection.caller.receiver().onTime(clusterMillis);
                     connection.caller.receiver().onReply(peer, connection.number, call.operationId, reply);
                 });
             }

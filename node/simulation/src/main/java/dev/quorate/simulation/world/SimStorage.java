@@ -294,6 +294,11 @@ public final class SimStorage implements Storage {
     }
 
     @Override
+    public long syncedLsn() {
+        return disk.lsn();
+    }
+
+    @Override
     public CompletionStage<Durable> barrier() {
         List<Unsynced> own = of(loop.current(), unsynced);
         if (own.isEmpty()) {

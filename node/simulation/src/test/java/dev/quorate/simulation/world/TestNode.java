@@ -27,6 +27,7 @@ public abstract class TestNode {
 
     private final Testbed<?> testbed;
     private final SimRandom random;
+    private final SimClock ownClock;
     private final SimMetrics metrics = new SimMetrics();
     private SimDisk identityFile = new SimDisk();
     private SimEventLoop loop;
@@ -36,6 +37,7 @@ public abstract class TestNode {
     protected TestNode(Testbed<?> testbed, NodeId id) {
         this.testbed = testbed;
         this.id = id;
+        this.ownClock = new SimClock(testbed.world, 0, 1);
         this.random = testbed.world.random("machine", id.number());
         this.storage = new TestStorage(testbed.world, id.number());
     }
@@ -59,7 +61,7 @@ public abstract class TestNode {
             kill();
         }
         int number = id.number();
-        loop = new SimEventLoop(testbed.world, testbed.clock, number);
+        loop = new SimEventLoop(testbed.world, ownClock, number);
         storage.open(loop);
         said.clear();
         identityFile = new SimDisk();
@@ -134,6 +136,15 @@ public abstract class TestNode {
         testbed.passWithoutDelivery(Duration.ZERO);
     }
 
+    /** A hypervisor stops the machine with both its clocks, while that time passes for the others. */
+    public final void pauseMachine(Duration time) {
+        long nanos = ownClock.nanos();
+        pause();
+        testbed.pass(time);
+        ownClock.continueFrom(nanos);
+        resume();
+    }
+
     /** The sum of a counter over all its processes. */
     public final long count(String counter) {
         return metrics.total(counter);
@@ -167,12 +178,12 @@ public abstract class TestNode {
     private final Clock clock = new Clock() {
         @Override
         public long nanos() {
-            return testbed.clock.nanos();
+            return ownClock.nanos();
         }
 
         @Override
         public long wallMillis() {
-            return testbed.clock.wallMillis() + clockAhead.toMillis();
+            return testbed.clock.wallMillis() + clockAhead.toMillis() - ownClock.stoodStillNanos() / 1_000_000;
         }
     };
 
@@ -190,6 +201,11 @@ public abstract class TestNode {
         @Override
         public void rolledBack(long own, long known) {
             said.add("rolled back");
+        }
+
+        @Override
+        public void foundShorterLog(NodeId peer, long ownLsn, long knownLsn) {
+            said.add("shorter log");
         }
     };
 }

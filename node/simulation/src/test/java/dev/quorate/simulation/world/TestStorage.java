@@ -33,7 +33,7 @@ public final class TestStorage implements Storage {
     private final SimWorld world;
     private final int lane;
     private final SimRandom random;
-    private final SimDisk disk = new SimDisk();
+    private SimDisk disk = new SimDisk();
     private final EnumSet<Table> lostTables = EnumSet.noneOf(Table.class);
     private final List<Runnable> heldReads = new ArrayList<>();
     private final EnumMap<Table, Integer> scans = new EnumMap<>(Table.class);
@@ -63,6 +63,12 @@ public final class TestStorage implements Storage {
     /** From the next start on, the disk syncs by itself in about this time. */
     public void syncsTake(Duration time) {
         character = new SimStorage.Character(time.toNanos(), 0, 0);
+    }
+
+    /** Like {@link #snapshot}, but for the next start, whose log then ends where that of the copy does. */
+    public Runnable imageOfDisk() {
+        SimDisk copy = disk.copy();
+        return () -> disk = copy;
     }
 
     public void holdSyncs() {
@@ -266,6 +272,11 @@ public final class TestStorage implements Storage {
             sync();
         }
         return durable;
+    }
+
+    @Override
+    public long syncedLsn() {
+        return storage.syncedLsn();
     }
 
     @Override

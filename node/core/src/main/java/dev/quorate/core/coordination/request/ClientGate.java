@@ -7,6 +7,7 @@ import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
@@ -239,7 +240,19 @@ public final class ClientGate {
                 expiry.shortens(),
                 write.carried(),
                 write.mutation(),
-                write.w().isEmpty() ? write.consistency() : null);
+                write.w().isEmpty() ? write.consistency() : null,
+                window(write, bucket));
+    }
+
+    private static @Nullable AttemptWindow window(ClientWrite write, Bucket bucket) throws RefusedException {
+        AttemptWindow window = bucket.type() == BucketType.LATEST ? write.window() : null;
+        if (window != null && !window.isValid()) {
+            throw invalid(
+                    "window",
+                    "it is from " + window.afterMillis() + " to " + window.untilMillis()
+                            + ": give milliseconds since 1970, with after_millis below until_millis");
+        }
+        return window;
     }
 
     public void require(Feature feature, String what) throws RefusedException {

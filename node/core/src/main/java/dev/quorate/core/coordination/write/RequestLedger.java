@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
@@ -108,6 +109,11 @@ public final class RequestLedger {
         /** An attempt without a dot may still take effect, so the entry stays. */
         public void leftInDoubt() {
             inDoubt = true;
+        }
+
+        /** When the first attempt began. */
+        public long sinceNanos() {
+            return sinceNanos;
         }
 
         /** Whether the latest attempt is unfinished. */
@@ -216,10 +222,15 @@ public final class RequestLedger {
         }
     }
 
-    /** A keyed hash of 128 bits over key and request id, so that two writes practically never share one. */
+    /**
+     * A keyed hash of 128 bits over key and request id, so that two writes practically never share one. Each window makes a write of its own: the result
+     * of an earlier attempt could lose to an attempt in between (rules.md T5).
+     */
     private KeyHash idOf(WriteCommand command, KeyHash hash) {
         KeyHash requestId = keyspace.plainHash(new Key(0, command.requestId()));
-        return new KeyHash(hash.high() + requestId.high(), hash.low() + requestId.low());
+        AttemptWindow window = command.window();
+        long untilMillis = window == null ? 0 : window.untilMillis();
+        return new KeyHash(hash.high() + requestId.high(), hash.low() + requestId.low() + untilMillis);
     }
 
     /** Length and checksum of the value: the values themselves would take too much memory. */

@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Overwrite;
@@ -71,7 +72,7 @@ final class Rewrites {
                 new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0, Consistency.QUORUM);
         reads.readForRewrite(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
             if (result instanceof Result.Failed<GetAnswer>) {
-                done.accept(withoutRewrite(first));
+                done.accept(unfinished(first, 0));
             } else if (result instanceof Result.Answered<GetAnswer> answered) {
                 VersionedObject found = answered.answer().object();
                 if (found != null && needsRewrite(found, first.dot())) {
@@ -87,7 +88,7 @@ final class Rewrites {
         if (!owners(first).contains(local.node().self())
                 || local.recovering().isUnfenced(local.ownership().slot(first.hash()))) {
             // The slot has moved meanwhile, or this node is a fallback. Its copy would not count as an owner's.
-            done.accept(withoutRewrite(first));
+            done.accept(unfinished(first, 0));
             return;
         }
         WriteCommand command = coordinator.underPresentRow(first.command(), first.hash());
@@ -95,7 +96,7 @@ final class Rewrites {
                 new WriteAttempt(coordinator, command, first.hash(), timeLeft(first), first.entry(), result -> {
                     if (result instanceof Result.Failed<WriteAnswer> failed
                             && failed.failure().kind().nothingWritten()) {
-                        done.accept(withoutRewrite(first));
+                        done.accept(unfinished(first, failed.failure().neededMillis()));
                     } else {
                         rewritten.increment();
                         done.accept(result);
@@ -112,10 +113,27 @@ final class Rewrites {
         return read.siblings().stream().anyMatch(sibling -> !sibling.dot().equals(first));
     }
 
-    /** The result if the read fails or no second dot can be minted. The first one is on W nodes, so the write has succeeded (rules.md O5). */
+    /** The first copy is on W nodes, so the write has succeeded (rules.md O5). */
     private Result<WriteAnswer> withoutRewrite(FirstCopy first) {
         unconfirmed.increment();
         return Result.of(first.answer());
+    }
+
+    /**
+     * The result if the read fails or no second dot can be minted. A latest value may then have lost to an earlier write. A client
+     * with windows can safely repeat it, so it gets no success, unless it has chosen sloppy writes (rules.md T5).
+     *
+     * @param neededMillis 0 unless the second write has missed the window
+     */
+    private Result<WriteAnswer> unfinished(FirstCopy first, long neededMillis) {
+        if (neededMillis == 0
+                && (first.command().window() == null || first.command().mode() == Mode.SLOPPY)) {
+            return withoutRewrite(first);
+        }
+        Failure unknown = Failure.of(Failure.Kind.QUORUM_NOT_MET)
+                .with("node", local.node().self())
+                .with("cause", "the owners may hold a later value, which this attempt could not replace");
+        return Result.failed(neededMillis == 0 ? unknown : unknown.with(Failure.NEEDED_MILLIS, neededMillis));
     }
 
     private List<NodeId> owners(FirstCopy first) {

@@ -19,6 +19,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.proto.kv.v1.PipelineRequest;
+import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.access.Denial;
 import dev.quorate.server.grpc.CallAdvice;
 import dev.quorate.server.grpc.ProtoValues;
@@ -263,6 +264,13 @@ public final class ClientOperations {
         return shard.load();
     }
 
+    /** Adds the times from which a client computes the windows of its attempts. */
+    PipelineResponse.Builder withTimes(PipelineResponse.Builder message) {
+        long nowMillis = router.time().wallMillis();
+        return message.setTimeMillis(nowMillis)
+                .setLeadMillis(shard.replica().hybridClock().leadMillis(nowMillis));
+    }
+
     FitnessMonitor monitor() {
         return shard.monitor();
     }
@@ -289,12 +297,17 @@ public final class ClientOperations {
     }
 
     private boolean refuse(Failure failure, Status status, Recipient<?> recipient) {
-        if (failure.kind() == Failure.Kind.OVERLOADED) {
+        if (isOverload(failure)) {
             overloaded.increment();
         }
         failures.increment();
         recipient.failed(status);
         return false;
+    }
+
+    /** An attempt can miss its window on an idle node too, so that must raise no alert and add no node. */
+    private static boolean isOverload(Failure failure) {
+        return failure.kind() == Failure.Kind.OVERLOADED && failure.neededMillis() == 0;
     }
 
     /** @param key the prefix of a query; null for a page of a scan or a change feed */
@@ -395,7 +408,7 @@ public final class ClientOperations {
             CallContext call, OperationKind kind, long startNanos, long requestBytes, @Nullable Result<?> result) {
         long nanos = context.clock().nanos() - startNanos;
         latencyOf(kind).record(nanos);
-        if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+        if (result instanceof Result.Failed<?> failed && isOverload(failed.failure())) {
             context.capacity().punctuality().refused();
         } else if (!kind.isPage() && kind != OperationKind.QUERY) {
             // A large query takes long on an idle node too, so its time does not show a lack of nodes.

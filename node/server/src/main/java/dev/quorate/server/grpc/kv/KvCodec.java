@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
@@ -267,7 +268,12 @@ public final class KvCodec {
                 ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter()),
                 options.getCarried(),
                 mutation,
-                fixedExpiry(options)));
+                fixedExpiry(options),
+                options.hasWindow()
+                        ? new AttemptWindow(
+                                options.getWindow().getAfterMillis(),
+                                options.getWindow().getUntilMillis())
+                        : null));
     }
 
     private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {

@@ -125,7 +125,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     }
 
     private PipelineResponse.Builder response() {
-        PipelineResponse.Builder message = PipelineResponse.newBuilder().setLoad(operations.load());
+        PipelineResponse.Builder message =
+                operations.withTimes(PipelineResponse.newBuilder().setLoad(operations.load()));
         int share = operations.monitor().share();
         return share < OwnerOrder.FULL_SHARE ? message.setShare(share) : message;
     }

@@ -59,6 +59,9 @@ interface Counterpart {
     /** The other node has named another share than in its message before, or its first one on this connection. */
     default void heardOfShare(int share) {}
 
+    /** The other node has named its confirmed time, or 0, before the answers of the same message. */
+    default void heardOfTime(long clusterMillis) {}
+
     /** The stream has begun or ceased to take requests, or the reason has changed. */
     default void changed() {}
 

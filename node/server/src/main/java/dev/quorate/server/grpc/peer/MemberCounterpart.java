@@ -75,6 +75,11 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
+    public void heardOfTime(long clusterMillis) {
+        events.onTime(clusterMillis);
+    }
+
+    @Override
     public void changed() {
         transport.publish(peer);
     }

@@ -76,4 +76,15 @@ public final class MembershipLog implements MembershipListener {
                 Heartbeat.text(known),
                 Heartbeat.text(own));
     }
+
+    @Override
+    public void foundShorterLog(NodeId peer, long ownLsn, long knownLsn) {
+        LOG.error(
+                "{} remembers that the log of this node was synced up to LSN {}, but it ended at {}: an older copy of its data was restored, or the disk"
+                        + " has lost synced writes. It answers no reads of a slot until it has compared it with the other owners. Next: stop no other"
+                        + " node until this one is READY. See \"Start a node from an older copy\" in docs/disk.md",
+                peer,
+                knownLsn,
+                ownLsn);
+    }
 }

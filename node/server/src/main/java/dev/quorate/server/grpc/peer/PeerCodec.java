@@ -5,6 +5,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
@@ -265,8 +266,10 @@ final class PeerCodec {
         } else if (reply instanceof PeerReply.Probed probed) {
             answer.setProbed(Probed.newBuilder().setAnswered(probed.answered()));
         } else if (reply instanceof PeerReply.GossipReply told) {
-            GossipReply.Builder message =
-                    GossipReply.newBuilder().setNews(ProtoValues.wrap(GossipCodec.encode(told.news())));
+            GossipReply.Builder message = GossipReply.newBuilder()
+                    .setNews(ProtoValues.wrap(GossipCodec.encode(told.news())))
+                    .setSyncedLsn(told.syncedLsn())
+                    .setAskersLsn(told.askersLsn());
             told.wanted().forEach(node -> message.addWanted(node.number()));
             answer.setGossipReply(message);
         } else if (reply instanceof PeerReply.Refused refused) {
@@ -328,7 +331,9 @@ final class PeerCodec {
                 new PeerReply.GossipReply(
                         GossipCodec.news(
                                 ProtoValues.copyOf(answer.getGossipReply().getNews())),
-                        nodes(answer.getGossipReply().getWantedList()));
+                        nodes(answer.getGossipReply().getWantedList()),
+                        answer.getGossipReply().getSyncedLsn(),
+                        answer.getGossipReply().getAskersLsn());
             case ROOTS_COMPARED -> AntiEntropyCodec.reply(answer.getRootsCompared());
             case LEAVES_COMPARED -> AntiEntropyCodec.reply(answer.getLeavesCompared());
             case RANGE_SYNCED -> AntiEntropyCodec.reply(answer.getRangeSynced());
@@ -497,6 +502,10 @@ final class PeerCodec {
             update.remove().forEach(item -> message.addRemove(ProtoValues.wrap(item)));
             message.addAllAddExpirySeconds(update.addExpirySeconds());
         }
+        if (command.window() != null) {
+            message.setAfterMillis(command.window().afterMillis())
+                    .setUntilMillis(command.window().untilMillis());
+        }
         if (command.seen() != null) {
             message.setContext(ProtoValues.wrap(command.seen().encoded()));
         }
@@ -527,7 +536,14 @@ final class PeerCodec {
                 message.getShortens(),
                 message.getCarried(),
                 mutation(message),
-                QuorumLevelCodec.level(message.getLevel()));
+                QuorumLevelCodec.level(message.getLevel()),
+                message.hasUntilMillis() ? window(message) : null);
+    }
+
+    private static AttemptWindow window(ForwardWrite message) {
+        AttemptWindow window = new AttemptWindow(message.getAfterMillis(), message.getUntilMillis());
+        Check.argument(window.isValid(), "invalid window %s", window);
+        return window;
     }
 
     private static @Nullable Mutation mutation(ForwardWrite message) {

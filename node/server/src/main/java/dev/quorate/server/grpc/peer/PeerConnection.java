@@ -358,6 +358,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
         peerLoad = response.getLoad();
         heardOfShare(response.hasShare() ? response.getShare() : OwnerOrder.FULL_SHARE);
+        peer.heardOfTime(response.getClusterMillis());
         answered(response.getAnswersList());
     }
 
@@ -367,7 +368,10 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             liveness.heard();
             stalled(false);
             heardOfShare(message.hasShare() ? message.getShare() : OwnerOrder.FULL_SHARE);
-            guarded(() -> answered(message.getAnswersList()));
+            guarded(() -> {
+                peer.heardOfTime(message.getClusterMillis());
+                answered(message.getAnswersList());
+            });
         }
     }
 

@@ -14,6 +14,9 @@ public interface PeerEvents {
     /** The peer asks for this share of its keys, from 0 to 100. */
     default void onShare(NodeId peer, int share) {}
 
+    /** A peer has sent its confirmed time, or 0, with the answers that follow. */
+    default void onTime(long clusterMillis) {}
+
     /** Whether gossip says that the peer stops in good order. Only the first loop knows. */
     default boolean isShuttingDown(NodeId peer) {
         return false;

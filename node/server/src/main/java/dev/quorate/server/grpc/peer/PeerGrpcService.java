@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of the peers' streams that end at one event loop. */
@@ -41,6 +42,9 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         default void onAddress(NodeId from, String address) {}
     }
 
+    /** What each message of answers says about this node. */
+    public record AnswerHeader(IntSupplier load, IntSupplier share, LongSupplier confirmedMillis) {}
+
     // For the streams.
     final ServerContext context;
     final PeerLimits limits;
@@ -50,6 +54,7 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     final Optional<LinkPort> links;
     final IntSupplier load;
     final IntSupplier share;
+    final LongSupplier confirmedMillis;
     final DeadlineWheel wheel;
     final LogRateLimits refusalLines;
     final LogRateLimits tooLargeLines;
@@ -77,8 +82,7 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
             ClusterIdentity identity,
             Requests requests,
             Greetings greetings,
-            IntSupplier load,
-            IntSupplier share,
+            AnswerHeader header,
             Optional<LinkPort> links) {
         this.links = links;
         this.context = context;
@@ -86,8 +90,9 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         this.identity = identity;
         this.requests = requests;
         this.greetings = greetings;
-        this.load = load;
-        this.share = share;
+        this.load = header.load();
+        this.share = header.share();
+        this.confirmedMillis = header.confirmedMillis();
         this.wheel = new DeadlineWheel(context.clock(), context.loop());
         this.refusalLines = new LogRateLimits(context.clock());
         this.tooLargeLines = new LogRateLimits(context.clock());

@@ -155,7 +155,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             bytes += answer.getSerializedSize();
             message.addAnswers(answer);
         }
-        message.setAnsweredStream(streamId);
+        message.setAnsweredStream(streamId).setClusterMillis(service.confirmedMillis.getAsLong());
         if (service.share.getAsInt() < OwnerOrder.FULL_SHARE) {
             message.setShare(service.share.getAsInt());
         }
@@ -258,7 +258,9 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     }
 
     private ExchangeResponse.Builder response() {
-        ExchangeResponse.Builder message = ExchangeResponse.newBuilder().setLoad(service.load.getAsInt());
+        ExchangeResponse.Builder message = ExchangeResponse.newBuilder()
+                .setLoad(service.load.getAsInt())
+                .setClusterMillis(service.confirmedMillis.getAsLong());
         int share = service.share.getAsInt();
         return share < OwnerOrder.FULL_SHARE ? message.setShare(share) : message;
     }

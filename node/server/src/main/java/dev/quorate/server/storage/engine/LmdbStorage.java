@@ -361,6 +361,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     }
 
     @Override
+    public long syncedLsn() {
+        return log.syncedLsn();
+    }
+
+    @Override
     public CompletionStage<Durable> barrier() {
         return ended != null ? CompletableFuture.failedFuture(ended) : appender.barrier();
     }

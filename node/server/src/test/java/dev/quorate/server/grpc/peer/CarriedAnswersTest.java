@@ -63,8 +63,7 @@ class CarriedAnswersTest implements Clock {
                     PeerFixture.identity(id),
                     (from, request, timeout, answer) -> asked.add(answer),
                     (from, ring) -> {},
-                    () -> 0,
-                    () -> 100,
+                    new PeerGrpcService.AnswerHeader(() -> 0, () -> 100, () -> 0),
                     Optional.empty());
             server = Listening.builder(Port.PEER, new Address("127.0.0.1", 0), loop, context.security())
                     .addService(service)

@@ -11,6 +11,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
@@ -300,7 +301,10 @@ class PeerCodecLawTest {
                                 random.nextBoolean(),
                                 random.nextBoolean(),
                                 kind == Sibling.Content.VALUE ? anyMutation(random) : null,
-                                anyLevel(random)),
+                                anyLevel(random),
+                                random.nextBoolean()
+                                        ? null
+                                        : new AttemptWindow(random.nextInt(1000), 1000 + random.nextInt(1000))),
                         random.nextInt(100));
             }
         };
@@ -430,7 +434,9 @@ class PeerCodecLawTest {
                                 new KeyedObject(anyKey(random), anyObject(random))),
                         List.of(new KeyHash(random.nextLong(), random.nextLong())),
                         new KeyHash(random.nextLong(), random.nextLong()));
-            case 6 -> new PeerReply.GossipReply(anyNews(random), List.of(new NodeId(3), new NodeId(7)));
+            case 6 ->
+                new PeerReply.GossipReply(
+                        anyNews(random), List.of(new NodeId(3), new NodeId(7)), random.nextLong(), random.nextLong());
             case 0 -> new PeerReply.Replicated(Contest.values()[random.nextInt(Contest.values().length)]);
             case 1 -> new PeerReply.ReadReply(random.nextInt(4) == 0 ? null : anyObject(random));
             case 2 ->

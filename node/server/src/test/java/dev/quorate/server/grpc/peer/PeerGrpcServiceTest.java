@@ -102,8 +102,7 @@ class PeerGrpcServiceTest {
                 asked.add(new Asked(from, request, timeout, answer));
             },
             (from, version) -> ringVersions.add(from + " " + version),
-            () -> 42,
-            () -> 100,
+            new PeerGrpcService.AnswerHeader(() -> 42, () -> 100, () -> 0),
             Optional.empty());
     private Server server;
     private ManagedChannel channel;
@@ -383,6 +382,7 @@ class PeerGrpcServiceTest {
                         0,
                         false,
                         false,
+                        null,
                         null,
                         null),
                 1);

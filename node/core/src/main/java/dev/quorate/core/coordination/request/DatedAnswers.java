@@ -1,0 +1,81 @@
+package dev.quorate.core.coordination.request;
+
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.runtime.ClusterClock;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.VersionedObject;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Withholds the answers that rest on a time which has turned out to be behind (clocks.md Z6). The replicas of an operation send their time with their
+ * answers, so a coordinator knows of that before it has a quorum. Confined to the event loop.
+ */
+public final class DatedAnswers {
+    private final NodeContext node;
+    private final ClusterClock clock;
+    private final Metrics.Counter failed;
+
+    public DatedAnswers(NodeContext node) {
+        this.node = node;
+        this.clock = node.time();
+        this.failed =
+                node.metrics().counter("clock_behind_failures_total", "Operations failed: the node's time was behind");
+    }
+
+    /**
+     * Call when the read begins.
+     *
+     * @param showsTime whether the answer has the time even if no value expires
+     */
+    public Consumer<Result<GetAnswer>> ofRead(boolean showsTime, Consumer<Result<GetAnswer>> done) {
+        return checking(answer -> showsTime || expires(answer), Failure.Kind.NODE_STARTING, done);
+    }
+
+    private static boolean expires(GetAnswer answer) {
+        VersionedObject read = answer.object();
+        return read != null && read.siblings().stream().anyMatch(Sibling::expires);
+    }
+
+    /** Call when the write begins. A retry would only confirm the expiry of the first attempt, so the failure is one that no SDK repeats. */
+    public Consumer<Result<WriteAnswer>> ofWrite(WriteCommand command, Consumer<Result<WriteAnswer>> done) {
+        return command.expires() ? checking(answer -> true, Failure.Kind.OUTCOME_UNKNOWN, done) : done;
+    }
+
+    private <A> Consumer<Result<A>> checking(Predicate<A> isDated, Failure.Kind otherwise, Consumer<Result<A>> done) {
+        long leapsAtStart = clock.leaps();
+        return result -> {
+            if (isUndisputed(leapsAtStart) || !result.match(isDated::test, failure -> false)) {
+                done.accept(result);
+            } else if (clock.leaps() != leapsAtStart) {
+                done.accept(Result.failed(failure(otherwise)));
+            } else {
+                // It may be the peer whose time is wrong.
+                clock.afterPoll(
+                        () -> done.accept(isUndisputed(leapsAtStart) ? result : Result.failed(failure(otherwise))));
+            }
+        };
+    }
+
+    private boolean isUndisputed(long leapsAtStart) {
+        return !clock.isBehind() && clock.leaps() == leapsAtStart;
+    }
+
+    /** Counts a failure. */
+    public Failure failure(Failure.Kind kind) {
+        failed.increment();
+        String consequence =
+                kind.nothingWritten() ? "Try another node" : "The value may expire too early, so write it again";
+        return Failure.of(kind)
+                .with("node", node.self())
+                .with(
+                        "cause",
+                        "its time was behind that of its peers, as after a pause of its machine. " + consequence);
+    }
+}

@@ -1,0 +1,144 @@
+package dev.quorate.core;
+
+import static dev.quorate.core.ClientCalls.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.membership.Electorate;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.ClusterClock;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A node whose clocks have both stood still acknowledges nothing that it has dated by the old time. */
+class PausedMachineTest {
+    private static final Duration LIFE = Duration.ofSeconds(15);
+    private static final Duration PAUSE = Duration.ofSeconds(18);
+    private static final Duration POLL = Duration.ofMillis(1_100);
+
+    private MergingWorld world;
+
+    private void start(BucketType type) {
+        world = new MergingWorld(type);
+        world.cluster.nodes().forEach(node -> {
+            node.electorate = Electorate.ALL_MEMBERS;
+            node.start();
+        });
+        world.cluster.pass(Duration.ofMillis(40_550));
+    }
+
+    private void pause() {
+        world.cluster.node(world.a).pauseMachine(PAUSE);
+    }
+
+    private ClusterClock clock() {
+        return world.replica(world.a).node().time();
+    }
+
+    private ClientWrite expiring(BucketType type, String requestId, int attempt) {
+        ClientWrite put = world.writing("7", LIFE, Bytes.EMPTY, requestId, attempt);
+        return type == BucketType.SET ? put.with(new Mutation.SetUpdate(List.of(Bytes.utf8("7")), List.of())) : put;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void neitherTheFirstWriteNorItsRetryIsAcknowledged(BucketType type) {
+        start(type);
+        pause();
+
+        assertThat(world.refused(world.a, expiring(type, "first", 1)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+        assertThat(world.refused(world.a, expiring(type, "first", 2)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+
+        world.wrote(world.a, expiring(type, "second", 1));
+        world.cluster.pass(LIFE.minusSeconds(1));
+        assertThat(ClientCalls.values(world.get(world.b, 2, null))).containsExactly("7");
+    }
+
+    @Test
+    void theFirstReadDoesNotShowAnExpiredLease() {
+        start(BucketType.LINEARIZABLE);
+        world.wrote(world.a, world.writing("held", LIFE));
+        pause();
+
+        assertThat(failure(world.get(world.a, 2, null)).kind()).isEqualTo(Failure.Kind.NODE_STARTING);
+        assertThat(ClientCalls.values(world.get(world.a, 2, null))).isEmpty();
+    }
+
+    @Test
+    void withoutAMajorityOfClocksItRefusesOnlyWritesThatExpire() {
+        start(BucketType.LATEST);
+        world.cluster.node(world.d).disconnect();
+        pause();
+
+        world.putAt(world.a, "lasting");
+        world.cluster.pass(POLL);
+        assertThat(world.refused(world.a, world.writing("v", LIFE)).kind()).isEqualTo(Failure.Kind.NODE_STARTING);
+        assertThat(clock().confirmedMillis()).isZero();
+
+        world.cluster.node(world.d).reconnect();
+        world.cluster.pass(POLL);
+        world.wrote(world.a, world.writing("v", LIFE));
+    }
+
+    @Test
+    void aDoubtThatNoMajorityDecidesEndsForGood() {
+        start(BucketType.LATEST);
+        world.cluster.node(world.d).disconnect();
+        pause();
+
+        world.cluster.pass(Duration.ofMinutes(2));
+
+        world.wrote(world.a, world.writing("v", LIFE));
+        assertThat(world.cluster.node(world.a).count("clock_doubts_total")).isOne();
+    }
+
+    @Test
+    void aPollFromBeforeThePauseRefutesNothing() {
+        start(BucketType.LATEST);
+        ManualCluster cluster = world.cluster;
+        cluster.node(world.a).core().whole().timekeeper().poll();
+        while (cluster.onTheWay().get(0).isRequest()) {
+            cluster.deliver(cluster.onTheWay().remove(0));
+        }
+        var answers = List.copyOf(cluster.onTheWay());
+        assertThat(answers).allMatch(message -> message.request() instanceof PeerRequest.Ping);
+        cluster.onTheWay().clear();
+        pause();
+
+        clock().heard(world.replica(world.b).node().time().confirmedMillis());
+        answers.forEach(cluster::deliver);
+
+        assertThat(clock().isBehind()).as("still in doubt").isTrue();
+    }
+
+    @Test
+    void onePeerWithAWrongTimeCostsOnePoll() {
+        start(BucketType.LATEST);
+        long wrongMillis = clock().wallMillis() + Duration.ofHours(1).toMillis();
+
+        clock().heard(wrongMillis);
+        world.cluster.pass(POLL);
+        clock().heard(wrongMillis + POLL.toMillis());
+
+        world.wrote(world.a, world.writing("v", LIFE));
+        assertThat(world.cluster.node(world.a).count("clock_doubts_total")).isOne();
+    }
+
+    @Test
+    @WithMistakes
+    void believingAnyPollIsCaught() {
+        assertThatThrownBy(
+                        () -> Planted.during("Z6_ANY_POLL_REFUTES_A_LEAD", this::aPollFromBeforeThePauseRefutesNothing))
+                .hasMessageContaining("still in doubt");
+    }
+}
