@@ -26,6 +26,12 @@ type attempt struct {
 	deadline time.Time
 	// pinnedTo, if set, is the only start of the node that may get the request.
 	pinnedTo *bootID
+	// windows is nil unless the attempt may write a latest value.
+	windows *attemptWindows
+	// until is the end of its window, if it was sent with one.
+	until int64
+	// backlogMillis has lengthened its window. A repetition could not be applied any sooner, so it waits as well.
+	backlogMillis atomic.Int64
 
 	state atomic.Int32
 	// stream is the pulse of the stream that has taken the attempt. It is nil until then.
@@ -48,10 +54,12 @@ type outcome struct {
 	sent bool
 	// boot is the start of the node that got the request. It is zero for an abandoned attempt.
 	boot bootID
+	// missedWindow is true if the attempt has only needed a later time, so that the next one is free.
+	missedWindow bool
 }
 
 func (o outcome) failure() failedAttempt {
-	return failedAttempt{reason: o.err.Reason, sent: o.sent, retryAfter: o.err.retryAfter}
+	return failedAttempt{reason: o.err.Reason, sent: o.sent, retryAfter: o.err.retryAfter, redirect: o.missedWindow}
 }
 
 func newAttempt(n *node, request proto.Message, deadline time.Time, pinnedTo *bootID) *attempt {
@@ -123,6 +131,9 @@ func (a *attempt) abandon(err *Error) outcome {
 // finish ends an attempt that was sent.
 func (a *attempt) finish(boot bootID, response proto.Message, err *Error) {
 	a.outcome = outcome{node: a.node, response: response, err: err, sent: true, boot: boot}
+	if a.until != 0 && !a.isAbandoned() {
+		a.outcome = a.windows.judge(a.until, a.outcome)
+	}
 	a.done <- struct{}{}
 }
 

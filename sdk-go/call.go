@@ -69,6 +69,8 @@ type call struct {
 	unsettled *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
 	pinnedTo *bootID
+	// windows is nil unless the call may write a latest value.
+	windows *attemptWindows
 	// restart is true if the call has ended so that its update can begin again.
 	restart bool
 }
@@ -95,6 +97,7 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 		return nil, c.finalError(ctx, err)
 	}
 	c.client.budget.earn()
+	c.windows = c.newWindows()
 	if c.node == nil {
 		c.node = c.chooseNode()
 	}

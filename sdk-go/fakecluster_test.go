@@ -68,6 +68,8 @@ type behaviour struct {
 	// distance delays pongs and answers, and work delays answers further.
 	distance, work time.Duration
 	share          *uint32
+	// Its messages tell timeMillis and leadMillis.
+	timeMillis, leadMillis int64
 	// refuses gives the reason for which a request fails, or an empty string.
 	refuses func(proto.Message) string
 }
@@ -284,6 +286,7 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 		sending.Lock()
 		defer sending.Unlock()
 		response.Share = m.behaves().share
+		response.TimeMillis, response.LeadMillis = m.behaves().timeMillis, m.behaves().leadMillis
 		_ = stream.SendMsg(response)
 	}
 	greeting := &kvpb.PipelineResponse_Greeting{ClusterId: fakeClusterID, Boot: 1, Pings: !m.behaves().earlier}

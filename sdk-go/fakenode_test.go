@@ -136,6 +136,10 @@ func (f fakeNode) answer(operation *kvpb.PipelineRequest_Operation, token string
 
 func refusal(reason string) error {
 	info := &errdetails.ErrorInfo{Reason: reason}
+	// A reason such as "OVERLOADED@5000" says that the attempt has missed its window, and needs that time.
+	if name, needed, missed := strings.Cut(reason, "@"); missed {
+		info = &errdetails.ErrorInfo{Reason: name, Metadata: map[string]string{"needed_millis": needed}}
+	}
 	if reason == unappliedRepetition {
 		info = &errdetails.ErrorInfo{Reason: ReasonOutcomeUnknown, Metadata: map[string]string{"only_earlier_attempts": "true"}}
 	}

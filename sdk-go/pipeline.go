@@ -65,6 +65,9 @@ type pipeline struct {
 	// invoked holds the attempts that have a unary call.
 	invoked     map[uint64]*attempt
 	lastMessage time.Time
+	// timeMillis and leadMillis are those of the message that came at toldAt.
+	timeMillis, leadMillis int64
+	toldAt                 time.Time
 	// watchdog runs watch. It is due within pingAfter while watched is true.
 	watchdog *time.Timer
 	watched  bool
@@ -150,7 +153,18 @@ func (p *pipeline) add(a *attempt) {
 		return
 	}
 
-	p.batch.add(p.lastID, a.request, timeout)
+	request := a.request
+	if a.windows != nil {
+		if now, backlog := p.nodeMillis(); now != 0 {
+			a.backlogMillis.Store(backlog)
+			request, a.until = a.windows.open(request, now+backlog)
+		}
+	}
+	if request == nil {
+		a.reject(newError(ReasonInterrupted, "an earlier attempt has succeeded"))
+		return
+	}
+	p.batch.add(p.lastID, request, timeout)
 	p.mu.Lock()
 	p.expectAnswer()
 	p.unanswered[p.lastID] = a
@@ -248,6 +262,7 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lastMessage = time.Now()
+	p.timeMillis, p.leadMillis, p.toldAt = message.GetTimeMillis(), message.GetLeadMillis(), p.lastMessage
 	for _, answer := range message.GetOutcomes() {
 		a, ok := p.unanswered[answer.GetId()]
 		if !ok {

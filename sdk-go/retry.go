@@ -18,7 +18,8 @@ type failedAttempt struct {
 	sent bool
 	// retryAfter is the delay that the node asked for.
 	retryAfter time.Duration
-	// redirect is true if the node has sent the call away, and an untried owner is left.
+	// redirect is true if the node has sent the call away and an untried owner is left, or if the attempt
+	// has only missed its window.
 	redirect bool
 }
 

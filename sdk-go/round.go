@@ -13,8 +13,9 @@ import (
 // how long a get or a query waits for one that seems healthy.
 const patience = 500 * time.Millisecond
 
-// round is one attempt of a call, together with its hedge if it gets one. The first success wins. A
-// failure counts only when both have ended, because the other attempt may still apply the write.
+// round is one attempt of a call, together with its hedge if it gets one. The first success that
+// attemptWindows accepts wins. A failure counts only when both have ended, because the other attempt may
+// still apply the write.
 type round struct {
 	call *call
 	// first and hedge are nil unless they are open.
@@ -32,7 +33,7 @@ type round struct {
 // ask makes one round, which begins at the call's node.
 func (c *call) ask(ctx context.Context) outcome {
 	r := round{call: c, began: time.Now(), followsHedge: c.hedged}
-	r.patientUntil = c.endOfPatience(r.began)
+	r.patientUntil = c.endOfPatience(r.began, 0)
 	c.attempts++
 	r.first = c.launch(c.node, c.request)
 	if !c.node.isConnected() {
@@ -95,12 +96,13 @@ func (r *round) await(ctx context.Context, alarm <-chan struct{}, delay time.Dur
 }
 
 // endOfPatience keeps half of the time for another node, if the call has little.
-func (c *call) endOfPatience(from time.Time) time.Time {
-	return from.Add(min(patience, c.deadline.Sub(from)/2))
+func (c *call) endOfPatience(from time.Time, backlogMillis int64) time.Time {
+	return from.Add(min(patience+time.Duration(backlogMillis)*time.Millisecond, c.deadline.Sub(from)/2))
 }
 
 func (c *call) launch(n *node, request proto.Message) *attempt {
 	a := newAttempt(n, request, c.deadline, c.pinnedTo)
+	a.windows = c.windows
 	n.send(a)
 	return a
 }
@@ -138,6 +140,8 @@ func (r *round) hedgeFailed() {
 	switch {
 	case failure.unreachable():
 		next = c.betterNode(r.first, nil)
+	case hedge.outcome.missedWindow:
+		next = hedge.node
 	case failure.sendsAway():
 		next = c.redirect(r.first.node)
 	}
@@ -203,7 +207,7 @@ func (r *round) look() verdict {
 	}
 	if r.first != nil {
 		// The time in a queue does not count, since no node could work on the attempt then.
-		r.patientUntil = c.endOfPatience(r.first.sentTime())
+		r.patientUntil = c.endOfPatience(r.first.sentTime(), r.first.backlogMillis.Load())
 	}
 	hedges, repeats := c.mayHedge(), !r.repeatAt.IsZero() && !now.Before(r.repeatAt)
 	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {

@@ -20,7 +20,9 @@ UNAPPLIED = "unapplied repetition"  #: This makes `refusal` return the unknown o
 
 
 def refusal(reason: str) -> pb.Status:
-    detail = pb.ErrorInfo(reason=reason)
+    """A reason such as "OVERLOADED@5000" says that the attempt has missed its window, and needs that time."""
+    name, _, needed = reason.partition("@")
+    detail = pb.ErrorInfo(reason=name, metadata={"needed_millis": needed} if needed else {})
     if reason == UNAPPLIED:
         detail = pb.ErrorInfo(reason="OUTCOME_UNKNOWN", metadata={"only_earlier_attempts": "true"})
     info = pb.Any(type_url="type.googleapis.com/google.rpc.ErrorInfo", value=detail.SerializeToString())

@@ -48,6 +48,7 @@ class VirtualNode:
         self.offers_pings = True
         self.reachable = True
         self.share: int | None = None
+        self.time_millis = self.lead_millis = 0
         self.hop_seconds = HOP_SECONDS
         self.work_seconds = 0.0  # Operations take this long, and pings do not.
         self.refuse: Callable[[Any], str | None] = lambda request: None
@@ -137,7 +138,8 @@ class VirtualConnection:
             self._stream.ended.set_result(RpcError(reason))
 
     def respond(self, **fields: Any) -> None:
-        message = pb.PipelineResponse(epoch=1, share=self._node.share, **fields).SerializeToString()
+        times = {"time_millis": self._node.time_millis, "lead_millis": self._node.lead_millis}
+        message = pb.PipelineResponse(epoch=1, share=self._node.share, **times, **fields).SerializeToString()
         self._loop.call_later(self._node.hop_seconds, lambda: self._stream.ended.done() or self._stream.on_message(message))
 
     def _answer(self, operation_id: int, kind: str, request: Any) -> None:

@@ -29,6 +29,7 @@ import { Route } from './route.js';
 import type { Scope } from './scope.js';
 import type { Attempt } from './transport/attempt.js';
 import type { Node } from './transport/node.js';
+import { Windows } from './windows.js';
 
 /** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
@@ -93,6 +94,7 @@ export class Call<R extends Request> {
   private uncertainAttempts = 0;
   private uncertainFailure: QuorateError | undefined;
   private pinnedBoot: bigint | undefined;
+  private windows: Windows | undefined;
 
   constructor(
     private readonly host: CallHost,
@@ -113,6 +115,7 @@ export class Call<R extends Request> {
     }
     this.checkLevel();
     host.budget.earn();
+    if (this.mayWriteLatest()) this.windows = new Windows();
 
     const { signal } = scope.options;
     const abort = () => this.stop(() => interrupted(signal));
@@ -128,6 +131,12 @@ export class Call<R extends Request> {
     if (response) return response as ResponseTo<R>;
     const noNode = 'the client has no seeds, or no node in its datacenter';
     this.fail(this.lastFailure ?? new QuorateError('CONNECT_FAILED', noNode));
+  }
+
+  /** A bucket that the ring lacks may have the type latest. If it has another one, nodes ignore the window. */
+  private mayWriteLatest(): boolean {
+    const replaces = this.request.kind === 'put' || this.request.kind === 'delete';
+    return replaces && (this.host.ring.typeOf(this.scope.bucket) ?? 'latest') === 'latest';
   }
 
   private checkSize(): void {
@@ -209,18 +218,22 @@ export class Call<R extends Request> {
       deadline: this.scope.deadline,
       pinnedBoot: this.pinnedBoot,
       boot: undefined,
+      windows: this.windows,
+      window: undefined,
+      extraPatienceMillis: 0,
       ended: false,
       waitingSince: 0,
       nextReviewAt: 0,
       stranded: false,
-      end: (result) => {
+      end: (answer) => {
         if (attempt.ended) return;
+        const result = this.windows && attempt.window ? this.windows.judge(attempt.window, answer) : answer;
         release(attempt);
         // A node that reports a failure may be closing its connection, and must finish that before it gets a retry.
         if (result instanceof QuorateError) queueMicrotask(() => this.failed(attempt, result));
         else this.succeeded(node, result);
       },
-      review: (waitedMillis) => this.review(attempt, waitedMillis),
+      review: (waitedMillis) => this.review(attempt, waitedMillis - attempt.extraPatienceMillis),
     };
     this.route.markTried(node);
     this.attempts++;
@@ -251,7 +264,7 @@ export class Call<R extends Request> {
     const failure = this.recordFailure(attempt, error);
     // A hedge that fails is retried like any attempt, because the first one may never get an answer.
     if (this.over) this.proceed(undefined);
-    else if (isNewest) this.retry(attempt.node, failure);
+    else if (isNewest) this.retry(attempt.node, failure, this.windows?.missed(error) ?? false);
   }
 
   /** Turns to a better node if there is one, and the rules allow it. */
@@ -347,7 +360,7 @@ export class Call<R extends Request> {
     return !this.redirected || this.route.owners(ring).includes(next);
   }
 
-  private retry(failed: Node, failure: Failure): void {
+  private retry(failed: Node, failure: Failure, missedWindow: boolean): void {
     const { host, route } = this;
     const pinned = this.pinnedBoot !== undefined;
     const redirect = !pinned && isLocalRefusal(failure.reason) && this.mayRedirect();
@@ -360,7 +373,7 @@ export class Call<R extends Request> {
       millisLeft: this.scope.deadline - performance.now(),
       hasBudget: host.budget.allowsRetryAfter(failure),
     };
-    const decision = decide(situation, { ...failure, redirect });
+    const decision = decide(situation, { ...failure, redirect: redirect || (missedWindow && !pinned) });
     if (decision.next === 'fail') {
       if (decision.budgetExhausted) host.counters.retriesRefused++;
       return this.proceed(undefined);

@@ -65,6 +65,12 @@ export function numbered<R extends Request>(request: R, attempt: number): R {
   return { ...request, message: { ...request.message, options: { ...request.message.options, attempt } } };
 }
 
+/** Returns a copy of a write that has this window, if there is one. */
+export function within<R extends Request>(request: R, window: kv.AttemptWindow | undefined): R {
+  if (!window || !isWrite(request)) return request;
+  return { ...request, message: { ...request.message, options: { ...request.message.options, window } } };
+}
+
 /** Returns a write that no node takes for a repetition of this one. */
 export function withRequestId<R extends Request>(request: R, requestId: Buffer): R {
   if (!isWrite(request)) return request;

@@ -16,7 +16,7 @@ export interface Failure {
   /** Whether the request left the client. */
   readonly sent: boolean;
   readonly retryAfterMillis: number;
-  /** Whether the node has refused for a reason of its own, and the call has an untried node to go to. */
+  /** Whether the attempt has only missed its window, or an untried node is left after a refusal of that node alone. */
   readonly redirect?: boolean;
 }
 

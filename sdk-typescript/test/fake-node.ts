@@ -34,6 +34,7 @@ interface Write {
     requestId: Buffer;
     w?: number;
     carried?: boolean;
+    window?: { afterMillis?: number; untilMillis: number };
     expireAfter?: Time;
     keptExpiry?: { expireTime?: Time };
   };
@@ -76,6 +77,8 @@ export class FakeNode extends EventEmitter {
   pings = 0;
   /** The header "quorate-routing" of the last stream. */
   routing = '';
+  /** Each message tells these. Nodes up to release 1.1.0 tell none. */
+  times: { timeMillis?: number; leadMillis?: number } = {};
   private share: number | undefined;
   private readonly open = new Set<Stream>();
   /** The messages that a frozen node has not sent yet. */
@@ -139,7 +142,7 @@ export class FakeNode extends EventEmitter {
 
   private send(stream: Stream, message: object): void {
     if (this.withheld) this.withheld.push(() => this.send(stream, message));
-    else if (stream.writable) stream.write({ ...message, share: this.share });
+    else if (stream.writable) stream.write({ ...message, ...this.times, share: this.share });
   }
 
   private serve(stream: Stream): void {
@@ -182,10 +185,12 @@ export class FakeNode extends EventEmitter {
 
 /** Returns the outcome of an operation that fails. */
 export function refusal(id: number, reason: string, retryAfterMillis = 0): object {
+  // A reason such as "OVERLOADED@5000" says that the attempt has missed its window, and needs that time.
+  const [name = reason, needed] = reason.split('@');
   const info: { reason: string; metadata: Record<string, string> } =
     reason === UNAPPLIED
       ? { reason: 'OUTCOME_UNKNOWN', metadata: { only_earlier_attempts: 'true' } }
-      : { reason, metadata: {} };
+      : { reason: name, metadata: needed ? { needed_millis: needed } : {} };
   const detail = (type: string, value: Buffer) => ({ type_url: `type.googleapis.com/google.rpc.${type}`, value });
   const details = [
     detail('ErrorInfo', serialize(ErrorInfo, { ...info, domain: '' })),

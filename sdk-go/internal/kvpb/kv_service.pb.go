@@ -115,6 +115,7 @@ type WriteOptions struct {
 	Carried        bool                   `protobuf:"varint,11,opt,name=carried,proto3" json:"carried,omitempty"`
 	KeptExpiry     *KeptExpiry            `protobuf:"bytes,12,opt,name=kept_expiry,json=keptExpiry,proto3" json:"kept_expiry,omitempty"`
 	ExpireTime     *timestamppb.Timestamp `protobuf:"bytes,13,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
+	Window         *AttemptWindow         `protobuf:"bytes,14,opt,name=window,proto3" json:"window,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -240,6 +241,65 @@ func (x *WriteOptions) GetExpireTime() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *WriteOptions) GetWindow() *AttemptWindow {
+	if x != nil {
+		return x.Window
+	}
+	return nil
+}
+
+type AttemptWindow struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	AfterMillis   int64                  `protobuf:"varint,1,opt,name=after_millis,json=afterMillis,proto3" json:"after_millis,omitempty"`
+	UntilMillis   int64                  `protobuf:"varint,2,opt,name=until_millis,json=untilMillis,proto3" json:"until_millis,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AttemptWindow) Reset() {
+	*x = AttemptWindow{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AttemptWindow) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AttemptWindow) ProtoMessage() {}
+
+func (x *AttemptWindow) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AttemptWindow.ProtoReflect.Descriptor instead.
+func (*AttemptWindow) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *AttemptWindow) GetAfterMillis() int64 {
+	if x != nil {
+		return x.AfterMillis
+	}
+	return 0
+}
+
+func (x *AttemptWindow) GetUntilMillis() int64 {
+	if x != nil {
+		return x.UntilMillis
+	}
+	return 0
+}
+
 type KeptExpiry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	ExpireTime    *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
@@ -249,7 +309,7 @@ type KeptExpiry struct {
 
 func (x *KeptExpiry) Reset() {
 	*x = KeptExpiry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[2]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -261,7 +321,7 @@ func (x *KeptExpiry) String() string {
 func (*KeptExpiry) ProtoMessage() {}
 
 func (x *KeptExpiry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[2]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -274,7 +334,7 @@ func (x *KeptExpiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeptExpiry.ProtoReflect.Descriptor instead.
 func (*KeptExpiry) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{2}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *KeptExpiry) GetExpireTime() *timestamppb.Timestamp {
@@ -296,7 +356,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[3]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -308,7 +368,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[3]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -321,7 +381,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{3}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *GetRequest) GetBucket() string {
@@ -366,7 +426,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[4]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -378,7 +438,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[4]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -391,7 +451,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{4}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *GetResponse) GetSiblings() []*Sibling {
@@ -449,7 +509,7 @@ type PutRequest struct {
 
 func (x *PutRequest) Reset() {
 	*x = PutRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[5]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -461,7 +521,7 @@ func (x *PutRequest) String() string {
 func (*PutRequest) ProtoMessage() {}
 
 func (x *PutRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[5]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -474,7 +534,7 @@ func (x *PutRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutRequest.ProtoReflect.Descriptor instead.
 func (*PutRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{5}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *PutRequest) GetBucket() string {
@@ -524,7 +584,7 @@ type PutResponse struct {
 
 func (x *PutResponse) Reset() {
 	*x = PutResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[6]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -536,7 +596,7 @@ func (x *PutResponse) String() string {
 func (*PutResponse) ProtoMessage() {}
 
 func (x *PutResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[6]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -549,7 +609,7 @@ func (x *PutResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutResponse.ProtoReflect.Descriptor instead.
 func (*PutResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{6}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *PutResponse) GetContext() []byte {
@@ -592,7 +652,7 @@ type DeleteRequest struct {
 
 func (x *DeleteRequest) Reset() {
 	*x = DeleteRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[7]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -604,7 +664,7 @@ func (x *DeleteRequest) String() string {
 func (*DeleteRequest) ProtoMessage() {}
 
 func (x *DeleteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[7]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -617,7 +677,7 @@ func (x *DeleteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteRequest.ProtoReflect.Descriptor instead.
 func (*DeleteRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{7}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *DeleteRequest) GetBucket() string {
@@ -659,7 +719,7 @@ type DeleteResponse struct {
 
 func (x *DeleteResponse) Reset() {
 	*x = DeleteResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[8]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -671,7 +731,7 @@ func (x *DeleteResponse) String() string {
 func (*DeleteResponse) ProtoMessage() {}
 
 func (x *DeleteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[8]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -684,7 +744,7 @@ func (x *DeleteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteResponse.ProtoReflect.Descriptor instead.
 func (*DeleteResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{8}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *DeleteResponse) GetContext() []byte {
@@ -721,7 +781,7 @@ type IncrementRequest struct {
 
 func (x *IncrementRequest) Reset() {
 	*x = IncrementRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -733,7 +793,7 @@ func (x *IncrementRequest) String() string {
 func (*IncrementRequest) ProtoMessage() {}
 
 func (x *IncrementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -746,7 +806,7 @@ func (x *IncrementRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IncrementRequest.ProtoReflect.Descriptor instead.
 func (*IncrementRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{9}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *IncrementRequest) GetBucket() string {
@@ -797,7 +857,7 @@ type IncrementResponse struct {
 
 func (x *IncrementResponse) Reset() {
 	*x = IncrementResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -809,7 +869,7 @@ func (x *IncrementResponse) String() string {
 func (*IncrementResponse) ProtoMessage() {}
 
 func (x *IncrementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -822,7 +882,7 @@ func (x *IncrementResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IncrementResponse.ProtoReflect.Descriptor instead.
 func (*IncrementResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{10}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *IncrementResponse) GetValue() int64 {
@@ -874,7 +934,7 @@ type UpdateSetRequest struct {
 
 func (x *UpdateSetRequest) Reset() {
 	*x = UpdateSetRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -886,7 +946,7 @@ func (x *UpdateSetRequest) String() string {
 func (*UpdateSetRequest) ProtoMessage() {}
 
 func (x *UpdateSetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -899,7 +959,7 @@ func (x *UpdateSetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateSetRequest.ProtoReflect.Descriptor instead.
 func (*UpdateSetRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{11}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *UpdateSetRequest) GetBucket() string {
@@ -953,7 +1013,7 @@ type UpdateSetResponse struct {
 
 func (x *UpdateSetResponse) Reset() {
 	*x = UpdateSetResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -965,7 +1025,7 @@ func (x *UpdateSetResponse) String() string {
 func (*UpdateSetResponse) ProtoMessage() {}
 
 func (x *UpdateSetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -978,7 +1038,7 @@ func (x *UpdateSetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateSetResponse.ProtoReflect.Descriptor instead.
 func (*UpdateSetResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{12}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *UpdateSetResponse) GetReport() *Report {
@@ -999,7 +1059,7 @@ type MultiGetRequest struct {
 
 func (x *MultiGetRequest) Reset() {
 	*x = MultiGetRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1011,7 +1071,7 @@ func (x *MultiGetRequest) String() string {
 func (*MultiGetRequest) ProtoMessage() {}
 
 func (x *MultiGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1024,7 +1084,7 @@ func (x *MultiGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiGetRequest.ProtoReflect.Descriptor instead.
 func (*MultiGetRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{13}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *MultiGetRequest) GetBucket() string {
@@ -1062,7 +1122,7 @@ type MultiGetResponse struct {
 
 func (x *MultiGetResponse) Reset() {
 	*x = MultiGetResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1074,7 +1134,7 @@ func (x *MultiGetResponse) String() string {
 func (*MultiGetResponse) ProtoMessage() {}
 
 func (x *MultiGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1087,7 +1147,7 @@ func (x *MultiGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiGetResponse.ProtoReflect.Descriptor instead.
 func (*MultiGetResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{14}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *MultiGetResponse) GetIndex() uint32 {
@@ -1147,7 +1207,7 @@ type MultiWriteRequest struct {
 
 func (x *MultiWriteRequest) Reset() {
 	*x = MultiWriteRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1159,7 +1219,7 @@ func (x *MultiWriteRequest) String() string {
 func (*MultiWriteRequest) ProtoMessage() {}
 
 func (x *MultiWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1172,7 +1232,7 @@ func (x *MultiWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiWriteRequest.ProtoReflect.Descriptor instead.
 func (*MultiWriteRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *MultiWriteRequest) GetWrites() []*MultiWriteRequest_Write {
@@ -1199,7 +1259,7 @@ type MultiWriteResponse struct {
 
 func (x *MultiWriteResponse) Reset() {
 	*x = MultiWriteResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1211,7 +1271,7 @@ func (x *MultiWriteResponse) String() string {
 func (*MultiWriteResponse) ProtoMessage() {}
 
 func (x *MultiWriteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1224,7 +1284,7 @@ func (x *MultiWriteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiWriteResponse.ProtoReflect.Descriptor instead.
 func (*MultiWriteResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *MultiWriteResponse) GetIndex() uint32 {
@@ -1339,7 +1399,7 @@ type ScanRequest struct {
 
 func (x *ScanRequest) Reset() {
 	*x = ScanRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1351,7 +1411,7 @@ func (x *ScanRequest) String() string {
 func (*ScanRequest) ProtoMessage() {}
 
 func (x *ScanRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1364,7 +1424,7 @@ func (x *ScanRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanRequest.ProtoReflect.Descriptor instead.
 func (*ScanRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{17}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ScanRequest) GetBucket() string {
@@ -1454,7 +1514,7 @@ type ScanResponse struct {
 
 func (x *ScanResponse) Reset() {
 	*x = ScanResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1466,7 +1526,7 @@ func (x *ScanResponse) String() string {
 func (*ScanResponse) ProtoMessage() {}
 
 func (x *ScanResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1479,7 +1539,7 @@ func (x *ScanResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanResponse.ProtoReflect.Descriptor instead.
 func (*ScanResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{18}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ScanResponse) GetEntries() []*ScanResponse_Entry {
@@ -1513,7 +1573,7 @@ type QueryRequest struct {
 
 func (x *QueryRequest) Reset() {
 	*x = QueryRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1525,7 +1585,7 @@ func (x *QueryRequest) String() string {
 func (*QueryRequest) ProtoMessage() {}
 
 func (x *QueryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1538,7 +1598,7 @@ func (x *QueryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryRequest.ProtoReflect.Descriptor instead.
 func (*QueryRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *QueryRequest) GetBucket() string {
@@ -1614,7 +1674,7 @@ type QueryResponse struct {
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1626,7 +1686,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1639,7 +1699,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *QueryResponse) GetEntries() []*ScanResponse_Entry {
@@ -1670,7 +1730,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1682,7 +1742,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1695,7 +1755,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ChangesRequest) GetBucket() string {
@@ -1753,7 +1813,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1765,7 +1825,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1778,7 +1838,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ChangesResponse) GetEntries() []*ScanResponse_Entry {
@@ -1825,7 +1885,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1837,7 +1897,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1850,7 +1910,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PipelineRequest) GetOperations() []*PipelineRequest_Operation {
@@ -1868,13 +1928,15 @@ type PipelineResponse struct {
 	Epoch         uint64                      `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Share         *uint32                     `protobuf:"varint,5,opt,name=share,proto3,oneof" json:"share,omitempty"`
 	Pong          bool                        `protobuf:"varint,6,opt,name=pong,proto3" json:"pong,omitempty"`
+	TimeMillis    int64                       `protobuf:"varint,7,opt,name=time_millis,json=timeMillis,proto3" json:"time_millis,omitempty"`
+	LeadMillis    int64                       `protobuf:"varint,8,opt,name=lead_millis,json=leadMillis,proto3" json:"lead_millis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1886,7 +1948,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1899,7 +1961,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PipelineResponse) GetGreeting() *PipelineResponse_Greeting {
@@ -1944,6 +2006,20 @@ func (x *PipelineResponse) GetPong() bool {
 	return false
 }
 
+func (x *PipelineResponse) GetTimeMillis() int64 {
+	if x != nil {
+		return x.TimeMillis
+	}
+	return 0
+}
+
+func (x *PipelineResponse) GetLeadMillis() int64 {
+	if x != nil {
+		return x.LeadMillis
+	}
+	return 0
+}
+
 type MultiWriteRequest_Write struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Op:
@@ -1959,7 +2035,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1971,7 +2047,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1984,7 +2060,7 @@ func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiWriteRequest_Write.ProtoReflect.Descriptor instead.
 func (*MultiWriteRequest_Write) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16, 0}
 }
 
 func (x *MultiWriteRequest_Write) GetOp() isMultiWriteRequest_Write_Op {
@@ -2071,7 +2147,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2083,7 +2159,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2096,7 +2172,7 @@ func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanResponse_Entry.ProtoReflect.Descriptor instead.
 func (*ScanResponse_Entry) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{18, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19, 0}
 }
 
 func (x *ScanResponse_Entry) GetBucket() string {
@@ -2152,7 +2228,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2164,7 +2240,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2177,7 +2253,7 @@ func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_Operation.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_Operation) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24, 0}
 }
 
 func (x *PipelineRequest_Operation) GetId() uint64 {
@@ -2295,7 +2371,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2307,7 +2383,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2320,7 +2396,7 @@ func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Greeting.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Greeting) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25, 0}
 }
 
 func (x *PipelineResponse_Greeting) GetNode() string {
@@ -2390,7 +2466,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2402,7 +2478,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2415,7 +2491,7 @@ func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Outcome.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Outcome) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24, 1}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25, 1}
 }
 
 func (x *PipelineResponse_Outcome) GetId() uint64 {
@@ -2538,7 +2614,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x04mode\x18\x04 \x01(\x0e2\x16.quorate.sdkgo.v1.ModeR\x04mode\x12'\n" +
 	"\x0fblocking_repair\x18\x05 \x01(\bR\x0eblockingRepairB\x04\n" +
 	"\x02_rB\x05\n" +
-	"\x03_pr\"\xa2\x04\n" +
+	"\x03_pr\"\xdb\x04\n" +
 	"\fWriteOptions\x12?\n" +
 	"\vconsistency\x18\x01 \x01(\x0e2\x1d.quorate.sdkgo.v1.ConsistencyR\vconsistency\x12\x11\n" +
 	"\x01w\x18\x02 \x01(\rH\x00R\x01w\x88\x01\x01\x12\x13\n" +
@@ -2557,9 +2633,13 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\vkept_expiry\x18\f \x01(\v2\x1c.quorate.sdkgo.v1.KeptExpiryR\n" +
 	"keptExpiry\x12;\n" +
 	"\vexpire_time\x18\r \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"expireTimeB\x04\n" +
+	"expireTime\x127\n" +
+	"\x06window\x18\x0e \x01(\v2\x1f.quorate.sdkgo.v1.AttemptWindowR\x06windowB\x04\n" +
 	"\x02_wB\x05\n" +
-	"\x03_pw\"I\n" +
+	"\x03_pw\"U\n" +
+	"\rAttemptWindow\x12!\n" +
+	"\fafter_millis\x18\x01 \x01(\x03R\vafterMillis\x12!\n" +
+	"\funtil_millis\x18\x02 \x01(\x03R\vuntilMillis\"I\n" +
 	"\n" +
 	"KeptExpiry\x12;\n" +
 	"\vexpire_time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
@@ -2714,14 +2794,18 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tincrement\x18\x06 \x01(\v2\".quorate.sdkgo.v1.IncrementRequestH\x00R\tincrement\x12C\n" +
 	"\n" +
 	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSetB\x04\n" +
-	"\x02op\"\xb0\x06\n" +
+	"\x02op\"\xf2\x06\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
 	"\x04load\x18\x03 \x01(\rR\x04load\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12\x19\n" +
 	"\x05share\x18\x05 \x01(\rH\x00R\x05share\x88\x01\x01\x12\x12\n" +
-	"\x04pong\x18\x06 \x01(\bR\x04pong\x1a\xa7\x01\n" +
+	"\x04pong\x18\x06 \x01(\bR\x04pong\x12\x1f\n" +
+	"\vtime_millis\x18\a \x01(\x03R\n" +
+	"timeMillis\x12\x1f\n" +
+	"\vlead_millis\x18\b \x01(\x03R\n" +
+	"leadMillis\x1a\xa7\x01\n" +
 	"\bGreeting\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
 	"\x04boot\x18\x02 \x01(\x06R\x04boot\x12\x1d\n" +
@@ -2769,134 +2853,136 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*ReadOptions)(nil),               // 0: quorate.sdkgo.v1.ReadOptions
 	(*WriteOptions)(nil),              // 1: quorate.sdkgo.v1.WriteOptions
-	(*KeptExpiry)(nil),                // 2: quorate.sdkgo.v1.KeptExpiry
-	(*GetRequest)(nil),                // 3: quorate.sdkgo.v1.GetRequest
-	(*GetResponse)(nil),               // 4: quorate.sdkgo.v1.GetResponse
-	(*PutRequest)(nil),                // 5: quorate.sdkgo.v1.PutRequest
-	(*PutResponse)(nil),               // 6: quorate.sdkgo.v1.PutResponse
-	(*DeleteRequest)(nil),             // 7: quorate.sdkgo.v1.DeleteRequest
-	(*DeleteResponse)(nil),            // 8: quorate.sdkgo.v1.DeleteResponse
-	(*IncrementRequest)(nil),          // 9: quorate.sdkgo.v1.IncrementRequest
-	(*IncrementResponse)(nil),         // 10: quorate.sdkgo.v1.IncrementResponse
-	(*UpdateSetRequest)(nil),          // 11: quorate.sdkgo.v1.UpdateSetRequest
-	(*UpdateSetResponse)(nil),         // 12: quorate.sdkgo.v1.UpdateSetResponse
-	(*MultiGetRequest)(nil),           // 13: quorate.sdkgo.v1.MultiGetRequest
-	(*MultiGetResponse)(nil),          // 14: quorate.sdkgo.v1.MultiGetResponse
-	(*MultiWriteRequest)(nil),         // 15: quorate.sdkgo.v1.MultiWriteRequest
-	(*MultiWriteResponse)(nil),        // 16: quorate.sdkgo.v1.MultiWriteResponse
-	(*ScanRequest)(nil),               // 17: quorate.sdkgo.v1.ScanRequest
-	(*ScanResponse)(nil),              // 18: quorate.sdkgo.v1.ScanResponse
-	(*QueryRequest)(nil),              // 19: quorate.sdkgo.v1.QueryRequest
-	(*QueryResponse)(nil),             // 20: quorate.sdkgo.v1.QueryResponse
-	(*ChangesRequest)(nil),            // 21: quorate.sdkgo.v1.ChangesRequest
-	(*ChangesResponse)(nil),           // 22: quorate.sdkgo.v1.ChangesResponse
-	(*PipelineRequest)(nil),           // 23: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),          // 24: quorate.sdkgo.v1.PipelineResponse
-	(*MultiWriteRequest_Write)(nil),   // 25: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),        // 26: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil), // 27: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil), // 28: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),  // 29: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(Consistency)(0),                  // 30: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                         // 31: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),       // 32: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),     // 33: google.protobuf.Timestamp
-	(*Sibling)(nil),                   // 34: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                    // 35: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),             // 36: google.rpc.Status
+	(*AttemptWindow)(nil),             // 2: quorate.sdkgo.v1.AttemptWindow
+	(*KeptExpiry)(nil),                // 3: quorate.sdkgo.v1.KeptExpiry
+	(*GetRequest)(nil),                // 4: quorate.sdkgo.v1.GetRequest
+	(*GetResponse)(nil),               // 5: quorate.sdkgo.v1.GetResponse
+	(*PutRequest)(nil),                // 6: quorate.sdkgo.v1.PutRequest
+	(*PutResponse)(nil),               // 7: quorate.sdkgo.v1.PutResponse
+	(*DeleteRequest)(nil),             // 8: quorate.sdkgo.v1.DeleteRequest
+	(*DeleteResponse)(nil),            // 9: quorate.sdkgo.v1.DeleteResponse
+	(*IncrementRequest)(nil),          // 10: quorate.sdkgo.v1.IncrementRequest
+	(*IncrementResponse)(nil),         // 11: quorate.sdkgo.v1.IncrementResponse
+	(*UpdateSetRequest)(nil),          // 12: quorate.sdkgo.v1.UpdateSetRequest
+	(*UpdateSetResponse)(nil),         // 13: quorate.sdkgo.v1.UpdateSetResponse
+	(*MultiGetRequest)(nil),           // 14: quorate.sdkgo.v1.MultiGetRequest
+	(*MultiGetResponse)(nil),          // 15: quorate.sdkgo.v1.MultiGetResponse
+	(*MultiWriteRequest)(nil),         // 16: quorate.sdkgo.v1.MultiWriteRequest
+	(*MultiWriteResponse)(nil),        // 17: quorate.sdkgo.v1.MultiWriteResponse
+	(*ScanRequest)(nil),               // 18: quorate.sdkgo.v1.ScanRequest
+	(*ScanResponse)(nil),              // 19: quorate.sdkgo.v1.ScanResponse
+	(*QueryRequest)(nil),              // 20: quorate.sdkgo.v1.QueryRequest
+	(*QueryResponse)(nil),             // 21: quorate.sdkgo.v1.QueryResponse
+	(*ChangesRequest)(nil),            // 22: quorate.sdkgo.v1.ChangesRequest
+	(*ChangesResponse)(nil),           // 23: quorate.sdkgo.v1.ChangesResponse
+	(*PipelineRequest)(nil),           // 24: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),          // 25: quorate.sdkgo.v1.PipelineResponse
+	(*MultiWriteRequest_Write)(nil),   // 26: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),        // 27: quorate.sdkgo.v1.ScanResponse.Entry
+	(*PipelineRequest_Operation)(nil), // 28: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil), // 29: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),  // 30: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(Consistency)(0),                  // 31: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                         // 32: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),       // 33: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),     // 34: google.protobuf.Timestamp
+	(*Sibling)(nil),                   // 35: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                    // 36: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),             // 37: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	30, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	31, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	30, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	31, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	32, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
-	2,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	33, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
-	33, // 7: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
-	0,  // 8: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	32, // 9: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	34, // 10: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 11: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
-	1,  // 12: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	34, // 13: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	35, // 14: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
-	1,  // 15: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	34, // 16: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	35, // 17: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
-	1,  // 18: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	35, // 19: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
-	33, // 20: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
-	33, // 21: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
-	1,  // 22: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	33, // 23: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
-	35, // 24: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
-	0,  // 25: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	4,  // 26: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	36, // 27: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	25, // 28: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
-	6,  // 29: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 30: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	36, // 31: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
-	10, // 32: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 33: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	0,  // 34: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	26, // 35: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	0,  // 36: quorate.sdkgo.v1.QueryRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	26, // 37: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	32, // 38: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	26, // 39: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	27, // 40: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	28, // 41: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	29, // 42: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	5,  // 43: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 44: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 45: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 46: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	34, // 47: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	32, // 48: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	3,  // 49: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	5,  // 50: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 51: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 52: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 53: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	4,  // 54: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	36, // 57: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	10, // 58: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 59: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	3,  // 60: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	5,  // 61: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	7,  // 62: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 63: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	11, // 64: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	13, // 65: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	15, // 66: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	23, // 67: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	17, // 68: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	21, // 69: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	19, // 70: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
-	4,  // 71: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	6,  // 72: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	8,  // 73: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	10, // 74: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	12, // 75: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	14, // 76: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	16, // 77: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	24, // 78: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	18, // 79: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	22, // 80: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	20, // 81: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
-	71, // [71:82] is the sub-list for method output_type
-	60, // [60:71] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	31, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	32, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	31, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	32, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	33, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	3,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
+	34, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
+	2,  // 7: quorate.sdkgo.v1.WriteOptions.window:type_name -> quorate.sdkgo.v1.AttemptWindow
+	34, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	0,  // 9: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	33, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	35, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	34, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
+	1,  // 13: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	35, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	36, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 16: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	35, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	36, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 19: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	36, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	34, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
+	34, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
+	1,  // 23: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	34, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
+	36, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	0,  // 26: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	5,  // 27: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
+	37, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	26, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	7,  // 30: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 31: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	37, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	11, // 33: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 34: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	0,  // 35: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	27, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	0,  // 37: quorate.sdkgo.v1.QueryRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	27, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	33, // 39: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	27, // 40: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	28, // 41: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	29, // 42: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	30, // 43: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	6,  // 44: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 45: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 46: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 47: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	35, // 48: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 49: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	4,  // 50: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	6,  // 51: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 52: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 53: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 54: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	5,  // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	7,  // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 57: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	37, // 58: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	11, // 59: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 60: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	4,  // 61: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	6,  // 62: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	8,  // 63: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	10, // 64: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	12, // 65: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	14, // 66: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	16, // 67: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	24, // 68: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	18, // 69: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	22, // 70: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	20, // 71: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	5,  // 72: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	7,  // 73: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	9,  // 74: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	11, // 75: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	13, // 76: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	15, // 77: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	17, // 78: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	25, // 79: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	19, // 80: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	23, // 81: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	21, // 82: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	72, // [72:83] is the sub-list for method output_type
+	61, // [61:72] is the sub-list for method input_type
+	61, // [61:61] is the sub-list for extension type_name
+	61, // [61:61] is the sub-list for extension extendee
+	0,  // [0:61] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -2907,33 +2993,33 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 	file_quorate_sdkgo_v1_types_proto_init()
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[0].OneofWrappers = []any{}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[1].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15].OneofWrappers = []any{
 		(*MultiGetResponse_Response)(nil),
 		(*MultiGetResponse_Error)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17].OneofWrappers = []any{
 		(*MultiWriteResponse_Put)(nil),
 		(*MultiWriteResponse_Delete)(nil),
 		(*MultiWriteResponse_Error)(nil),
 		(*MultiWriteResponse_Increment)(nil),
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
 		(*MultiWriteRequest_Write_Increment)(nil),
 		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
 		(*PipelineRequest_Operation_Increment)(nil),
 		(*PipelineRequest_Operation_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
@@ -2947,7 +3033,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   30,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

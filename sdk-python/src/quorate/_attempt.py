@@ -8,6 +8,7 @@ from google.protobuf.message import Message
 
 from ._errors import QuorateError
 from ._pulse import Pulse
+from ._windows import Windows
 
 #: All but the last four are also the names of the fields in the messages of a pipeline.
 Operation = Literal["get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology"]
@@ -27,11 +28,14 @@ class Attempt:
     review_at: float = 0.0  #: From this time on, the waiter is woken if the pulse is troubled or the attempt is overdue.
     result: Message | QuorateError | None = None
     waiter: asyncio.Future[None] | None = None
+    windows: Windows | None = None  #: This is set if the attempt may write a latest value.
+    until: int = 0  #: This is the end of its window, if it was sent with one.
+    backlog_millis: int = 0  #: This has lengthened its window. A repetition could not be applied any sooner, so it waits as well.
 
     def end(self, result: Message | QuorateError) -> None:
         """Sets the result, unless there is one already."""
         if self.result is None:
-            self.result = result
+            self.result = self.windows.judge(self.until, result) if self.windows and self.until else result
             self.wake()
 
     def wake(self) -> None:

@@ -20,6 +20,7 @@ from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
 from ._ticker import PATIENCE_SECONDS, TICK_SECONDS, is_overdue
+from ._windows import Windows
 
 MIN_REDIRECTS = 2  #: A call may be redirected once for each further owner, or this often if the client knows fewer owners.
 _WRITES = (pb.PutRequest, pb.DeleteRequest, pb.IncrementRequest, pb.UpdateSetRequest)
@@ -64,7 +65,7 @@ IDEMPOTENT = Retries(persistent=True, idempotent=True)
 class Call(Generic[Response]):
     """One request with its attempts. `decide` chooses each next step, and this class carries it out.
 
-    A hedge leaves the attempt under way open, and takes its place as the one that is retried. The first success of either wins.
+    A hedge leaves the attempt under way open, and takes its place as the one that is retried. The first valid success wins.
     With five owners, the hedge can meet a second troubled node while a majority is fit. It is then given up for an untried owner.
     """
 
@@ -90,8 +91,10 @@ class Call(Generic[Response]):
         router.state.budget.earn()
         node = first or router.fit_first_owner(self.target.bucket, self.target.key) or router.choose(self._route())
         error = None
+        windows = self._new_windows(router)
         while node and not router.state.client.closed:
             attempt = Attempt(self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._only_boot)
+            attempt.windows = windows
             self.tried.append(node)
             node.send(attempt)
             better = await self._wait(router, node, attempt)
@@ -120,6 +123,13 @@ class Call(Generic[Response]):
             error = self._unsettled or error or QuorateError("CONNECT_FAILED", "the client has no seeds, or no node in its datacenter")
         error.outcome_unknown = self._unsettled is not None
         raise error
+
+    def _new_windows(self, router: Router) -> Windows | None:
+        """A bucket that the ring lacks may have the type latest. If it has another one, nodes ignore the window."""
+        replaces = self.operation in ("put", "delete")
+        if replaces and router.state.ring.types.get(self.target.bucket) in (None, BucketType.LATEST):
+            return Windows(pb.PutRequest if self.operation == "put" else pb.DeleteRequest)
+        return None
 
     def _route(self) -> Route:
         local_only = self.target.options.get("consistency") == "local_quorum"
@@ -201,7 +211,7 @@ class Call(Generic[Response]):
             return if_harmless if compares and not request.options.if_absent and not self._retries.creates else math.inf
         if not self._was_hedged() and (self._may_repeat_anywhere(router) or self._retries.can_start_over()):
             # A first attempt that is only slow could undo the caller's next write, so the node gets much more time.
-            return min(PATIENCE_SECONDS, (attempt.deadline - attempt.since) / 2)
+            return min(PATIENCE_SECONDS + attempt.backlog_millis / 1000, (attempt.deadline - attempt.since) / 2)
         return math.inf
 
     def _was_hedged(self) -> bool:
@@ -244,12 +254,13 @@ class Call(Generic[Response]):
         return self._retries.idempotent or bucket_type in (BucketType.LATEST, BucketType.SET, BucketType.LINEARIZABLE)
 
     def _record(self, router: Router, node: Node, attempt: Attempt, error: QuorateError) -> Failure:
-        redirect = error.reason in REDIRECTS and self._can_redirect(router)
+        missed = attempt.windows is not None and attempt.windows.missed(error, time.monotonic() - attempt.since)
+        redirect = missed or (error.reason in REDIRECTS and self._can_redirect(router))
         failure = Failure(error.reason, sent=attempt.boot is not None, retry_after_seconds=error.retry_after, redirect=redirect)
         if failure.unreachable:
             self._unreachable += (node,)
         elif redirect:
-            self._redirects += 1
+            self._redirects += not missed
         else:
             self._failures += 1
         if failure.may_have_written and isinstance(self._request, _WRITES) and not self._is_unapplied_repetition(error):

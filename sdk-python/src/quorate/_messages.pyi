@@ -136,7 +136,7 @@ class ReadOptions(_message.Message):
     def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., r: _Optional[int] = ..., pr: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., blocking_repair: _Optional[bool] = ...) -> None: ...
 
 class WriteOptions(_message.Message):
-    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time")
+    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time", "window")
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     W_FIELD_NUMBER: _ClassVar[int]
     PW_FIELD_NUMBER: _ClassVar[int]
@@ -150,6 +150,7 @@ class WriteOptions(_message.Message):
     CARRIED_FIELD_NUMBER: _ClassVar[int]
     KEPT_EXPIRY_FIELD_NUMBER: _ClassVar[int]
     EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
+    WINDOW_FIELD_NUMBER: _ClassVar[int]
     consistency: Consistency
     w: int
     pw: int
@@ -163,7 +164,16 @@ class WriteOptions(_message.Message):
     carried: bool
     kept_expiry: KeptExpiry
     expire_time: Timestamp
-    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
+    window: AttemptWindow
+    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., window: _Optional[_Union[AttemptWindow, _Mapping]] = ...) -> None: ...
+
+class AttemptWindow(_message.Message):
+    __slots__ = ("after_millis", "until_millis")
+    AFTER_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    UNTIL_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    after_millis: int
+    until_millis: int
+    def __init__(self, after_millis: _Optional[int] = ..., until_millis: _Optional[int] = ...) -> None: ...
 
 class KeptExpiry(_message.Message):
     __slots__ = ("expire_time",)
@@ -481,7 +491,7 @@ class PipelineRequest(_message.Message):
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
 
 class PipelineResponse(_message.Message):
-    __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong")
+    __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong", "time_millis", "lead_millis")
     class Greeting(_message.Message):
         __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings")
         NODE_FIELD_NUMBER: _ClassVar[int]
@@ -522,13 +532,17 @@ class PipelineResponse(_message.Message):
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     SHARE_FIELD_NUMBER: _ClassVar[int]
     PONG_FIELD_NUMBER: _ClassVar[int]
+    TIME_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    LEAD_MILLIS_FIELD_NUMBER: _ClassVar[int]
     greeting: PipelineResponse.Greeting
     outcomes: _containers.RepeatedCompositeFieldContainer[PipelineResponse.Outcome]
     load: int
     epoch: int
     share: int
     pong: bool
-    def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ..., share: _Optional[int] = ..., pong: _Optional[bool] = ...) -> None: ...
+    time_millis: int
+    lead_millis: int
+    def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ..., share: _Optional[int] = ..., pong: _Optional[bool] = ..., time_millis: _Optional[int] = ..., lead_millis: _Optional[int] = ...) -> None: ...
 
 class MergedValue(_message.Message):
     __slots__ = ("kind", "entries")

@@ -25,6 +25,7 @@ RETIRED_GRACE_SECONDS = 1
 STALL_SECONDS = grpc.PING_AFTER_SECONDS + grpc.PING_TIMEOUT_SECONDS
 MAX_BATCH_OPERATIONS = 1024
 MAX_BATCH_BYTES = 1 << 20
+LONGEST_BACKLOG_MILLIS = 4000  #: A node may need a millisecond for each unanswered operation of a stream, up to this time.
 
 _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 # Without this, a node that limps would send the client away with refusals, as it does with clients that do not know shares.
@@ -73,6 +74,8 @@ class Pipeline:
         self._retired = False
         self._opened_at = 0.0
         self._silent_since = 0.0
+        self._time_millis = self._lead_millis = 0  # The last message has told these. Nodes up to release 1.1.0 do not.
+        self._told_at = 0.0
         self._closing: asyncio.TimerHandle | None = None
 
     @property
@@ -165,11 +168,17 @@ class Pipeline:
                 )
             elif attempt.only_boot not in (None, self._boot):
                 attempt.end(QuorateError("CONNECT_FAILED", f"{self._address} has restarted"))
+            elif attempt.windows and attempt.windows.succeeded:
+                attempt.end(QuorateError("INTERRUPTED", "an earlier attempt has succeeded"))
             if attempt.result is not None:
                 continue
 
             attempt.boot = self._boot
             attempt.since = now
+            if attempt.windows and self._time_millis:
+                attempt.backlog_millis = min(len(self._unanswered), LONGEST_BACKLOG_MILLIS)
+                attempt.request += attempt.windows.open(self._node_millis(now) + attempt.backlog_millis)
+                attempt.until = attempt.windows.until
             if attempt.operation in _UNARY_METHODS:
                 self._unary_calls += 1
                 self._tasks.spawn(self._call_unary(attempt))
@@ -180,10 +189,16 @@ class Pipeline:
                 batch_bytes += len(attempt.request)
         return b"".join(operations)
 
+    def _node_millis(self, now: float) -> int:
+        """The time that the node would give a write now, as far as its last message tells."""
+        passed_millis = int(1000 * (now - self._told_at))
+        return self._time_millis + max(self._lead_millis, passed_millis)
+
     def _receive(self, message: bytes) -> None:
         response = pb.PipelineResponse.FromString(message)
         now = time.monotonic()
         self.pulse.heard(now)
+        self._time_millis, self._lead_millis, self._told_at = response.time_millis, response.lead_millis, now
         self.pulse.share = response.share if response.HasField("share") else FULL_SHARE
         if response.pong:
             self.pulse.ponged(self._ticker.looked_at, now)

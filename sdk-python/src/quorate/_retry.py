@@ -66,7 +66,7 @@ class Failure:
     reason: str
     sent: bool = True
     retry_after_seconds: float = 0.0
-    redirect: bool = False  #: The reason is one of REDIRECTS, and the call can go to an owner that it has not tried.
+    redirect: bool = False  #: The attempt has only missed its window, or its reason is in REDIRECTS and an untried owner is left.
 
     @property
     def unreachable(self) -> bool:

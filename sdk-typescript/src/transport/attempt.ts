@@ -1,5 +1,7 @@
 import type { QuorateError } from '../errors.js';
+import type { AttemptWindow } from '../generated/quorate/kv/v1/kv_service.js';
 import type { Request, Response } from '../protocol.js';
+import type { Windows } from '../windows.js';
 
 /** One request on its way to one node. */
 export interface Attempt {
@@ -10,6 +12,11 @@ export interface Attempt {
   readonly pinnedBoot: bigint | undefined;
   /** The node's boot is recorded here when the request is sent. Until then, nothing can have been written. */
   boot: bigint | undefined;
+  /** If the attempt may write a latest value, its window is taken from these when it is sent, and recorded. */
+  readonly windows: Windows | undefined;
+  window: AttemptWindow | undefined;
+  /** A repetition could not be applied before the end of a longer window, so it waits this much longer too. */
+  extraPatienceMillis: number;
   /** An attempt that ends while it waits in the queue is never sent. */
   ended: boolean;
   /** When the attempt was queued or, later, sent. This and the next time are counted in its node's ticks. */

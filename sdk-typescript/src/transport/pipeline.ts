@@ -15,7 +15,7 @@ import {
 } from '../generated/quorate/kv/v1/kv_service.js';
 import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
 import { FULL_SHARE } from '../order.js';
-import { type KeyRequest, type Response, serialize, toDuration } from '../protocol.js';
+import { type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
 import type { Attempt } from './attempt.js';
 import { Lag } from './lag.js';
 import { grpcError, statusError, unaryError } from './status.js';
@@ -26,6 +26,8 @@ const QUERY = '/quorate.kv.v1.KvService/Query';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
+/** A node may need a millisecond for each unanswered operation of a stream, up to this time. */
+const LONGEST_BACKLOG_MILLIS = 4000;
 
 export interface PipelineOwner {
   readonly address: string;
@@ -55,6 +57,10 @@ export class Pipeline {
   private watchdog: NodeJS.Timeout | undefined;
   private silentSeconds = 0;
   private lastId = 0;
+  /** The last message has told these times. Nodes up to release 1.1.0 tell none. */
+  private timeMillis = 0;
+  private leadMillis = 0;
+  private toldAt = 0;
   private closed = false;
 
   constructor(
@@ -90,6 +96,7 @@ export class Pipeline {
   send(attempts: readonly Attempt[], written: () => void): void {
     const operations: PipelineRequest_Operation[] = [];
     const now = performance.now();
+    const nodeMillis = this.timeMillis + Math.max(this.leadMillis, Math.floor(now - this.toldAt));
     for (const attempt of attempts) {
       const { request } = attempt;
       if (request.kind === 'scan') {
@@ -101,8 +108,11 @@ export class Pipeline {
       } else if (request.kind === 'topology') {
         this.callUnary(attempt, GET_TOPOLOGY, serialize(GetTopologyRequest, request.message), GetTopologyResponse);
       } else {
+        const backlogMillis = Math.min(this.inFlight.size, LONGEST_BACKLOG_MILLIS);
         this.inFlight.set(++this.lastId, attempt);
-        operations.push(operation(this.lastId, request, attempt.deadline - now));
+        if (this.timeMillis) attempt.window = attempt.windows?.open(nodeMillis + backlogMillis);
+        if (attempt.window) attempt.extraPatienceMillis = Math.min(backlogMillis, (attempt.deadline - now) / 3);
+        operations.push(operation(this.lastId, within(request, attempt.window), attempt.deadline - now));
       }
     }
     if (operations.length === 0) return written();
@@ -157,10 +167,21 @@ export class Pipeline {
     }
   }
 
-  private receive({ greeting, outcomes, epoch, share = FULL_SHARE, pong }: PipelineResponse): void {
+  private receive({
+    greeting,
+    outcomes,
+    epoch,
+    share = FULL_SHARE,
+    pong,
+    timeMillis,
+    leadMillis,
+  }: PipelineResponse): void {
     if (this.closed) return;
     this.silentSeconds = 0;
     this.share = share;
+    this.timeMillis = Number(timeMillis);
+    this.leadMillis = Number(leadMillis);
+    this.toldAt = performance.now();
     if (pong) this.lag.ponged();
     if (greeting && !this.greeting) {
       this.greeting = greeting;

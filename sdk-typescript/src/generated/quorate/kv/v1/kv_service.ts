@@ -30,6 +30,12 @@ export interface WriteOptions {
   carried: boolean;
   keptExpiry?: KeptExpiry | undefined;
   expireTime?: Timestamp | undefined;
+  window?: AttemptWindow | undefined;
+}
+
+export interface AttemptWindow {
+  afterMillis: bigint;
+  untilMillis: bigint;
 }
 
 export interface KeptExpiry {
@@ -191,6 +197,8 @@ export interface PipelineResponse {
   epoch: bigint;
   share?: number | undefined;
   pong: boolean;
+  timeMillis: bigint;
+  leadMillis: bigint;
 }
 
 export interface PipelineResponse_Greeting {
@@ -318,6 +326,7 @@ function createBaseWriteOptions(): WriteOptions {
     carried: false,
     keptExpiry: undefined,
     expireTime: undefined,
+    window: undefined,
   };
 }
 
@@ -361,6 +370,9 @@ export const WriteOptions: MessageFns<WriteOptions> = {
     }
     if (message.expireTime !== undefined) {
       Timestamp.encode(message.expireTime, writer.uint32(106).fork()).join();
+    }
+    if (message.window !== undefined) {
+      AttemptWindow.encode(message.window, writer.uint32(114).fork()).join();
     }
     return writer;
   },
@@ -480,6 +492,77 @@ export const WriteOptions: MessageFns<WriteOptions> = {
             }
 
             message.expireTime = Timestamp.decode(reader, reader.uint32());
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.window = AttemptWindow.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAttemptWindow(): AttemptWindow {
+  return { afterMillis: 0n, untilMillis: 0n };
+}
+
+export const AttemptWindow: MessageFns<AttemptWindow> = {
+  encode(message: AttemptWindow, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.afterMillis !== 0n) {
+      if (BigInt.asIntN(64, message.afterMillis) !== message.afterMillis) {
+        throw new globalThis.Error("value provided for field message.afterMillis of type int64 too large");
+      }
+      writer.uint32(8).int64(message.afterMillis);
+    }
+    if (message.untilMillis !== 0n) {
+      if (BigInt.asIntN(64, message.untilMillis) !== message.untilMillis) {
+        throw new globalThis.Error("value provided for field message.untilMillis of type int64 too large");
+      }
+      writer.uint32(16).int64(message.untilMillis);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AttemptWindow {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAttemptWindow();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.afterMillis = reader.int64() as bigint;
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.untilMillis = reader.int64() as bigint;
             continue;
           }
         }
@@ -2273,7 +2356,16 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
 };
 
 function createBasePipelineResponse(): PipelineResponse {
-  return { greeting: undefined, outcomes: [], load: 0, epoch: 0n, share: undefined, pong: false };
+  return {
+    greeting: undefined,
+    outcomes: [],
+    load: 0,
+    epoch: 0n,
+    share: undefined,
+    pong: false,
+    timeMillis: 0n,
+    leadMillis: 0n,
+  };
 }
 
 export const PipelineResponse: MessageFns<PipelineResponse> = {
@@ -2298,6 +2390,18 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
     }
     if (message.pong !== false) {
       writer.uint32(48).bool(message.pong);
+    }
+    if (message.timeMillis !== 0n) {
+      if (BigInt.asIntN(64, message.timeMillis) !== message.timeMillis) {
+        throw new globalThis.Error("value provided for field message.timeMillis of type int64 too large");
+      }
+      writer.uint32(56).int64(message.timeMillis);
+    }
+    if (message.leadMillis !== 0n) {
+      if (BigInt.asIntN(64, message.leadMillis) !== message.leadMillis) {
+        throw new globalThis.Error("value provided for field message.leadMillis of type int64 too large");
+      }
+      writer.uint32(64).int64(message.leadMillis);
     }
     return writer;
   },
@@ -2361,6 +2465,22 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
             }
 
             message.pong = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.timeMillis = reader.int64() as bigint;
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.leadMillis = reader.int64() as bigint;
             continue;
           }
         }

@@ -108,6 +108,10 @@ abstract class Call<A> extends Exchange implements Runnable {
     @Nullable
     Hedge hedge;
 
+    /** Null until an attempt has had a window. */
+    @Nullable
+    AttemptWindows windows;
+
     /** Whether it has ever had two attempts open. */
     boolean hedged;
 
@@ -235,6 +239,11 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** As of the last {@link #locate}. A bucket that the ring lacks gets the rules of siblings, which are the most careful ones. */
     final BucketType type() {
         return placement == null ? BucketType.SIBLINGS : placement.type();
+    }
+
+    /** As of the last {@link #locate}. Nodes ignore the window of a write in a bucket of another type. */
+    final boolean mayBeOfLatest() {
+        return placement == null || placement.type() == BucketType.LATEST;
     }
 
     /** As of the last {@link #locate}. */

@@ -304,6 +304,9 @@ final class Engine implements Cluster.Listener {
     /** Makes the call's next attempt. */
     void send(Call<?> call, Node node) {
         countAttempt(call);
+        if (call.windows != null) {
+            call.windows.close();
+        }
         if (call.node != null) {
             call.addTried(call.node);
         }
@@ -504,6 +507,10 @@ final class Engine implements Cluster.Listener {
             write.renewRequestId();
             call.mostTelling = null;
             dispatch(call);
+            return;
+        }
+        if (call.windows != null && call.windows.failed(failure, loop.nanos() - call.attemptStartNanos)) {
+            carryOut(call, failure, RetryPolicy.Decision.REDIRECT);
             return;
         }
         if (isRedirected(call, failure)) {

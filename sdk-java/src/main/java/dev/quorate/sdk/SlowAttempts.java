@@ -154,9 +154,13 @@ final class SlowAttempts {
         if (sent ? mustStay(call) : call.resumesAtSameBoot) {
             return;
         }
-        if (sent && call.isWrite() && nowNanos - call.sentAtNanos() < attemptNanos) {
+        long waitNanos = call.windows == null
+                ? 0
+                : Math.min(call.windows.waitNanos(), (call.deadlineNanos - call.sentAtNanos()) / 3);
+        long dueNanos = call.sentAtNanos() + attemptNanos + waitNanos;
+        if (sent && call.isWrite() && nowNanos - dueNanos < 0) {
             // A slow first attempt could undo the caller's next write, so the time before it was sent does not count.
-            call.overdueAtNanos = call.sentAtNanos() + attemptNanos;
+            call.overdueAtNanos = dueNanos;
             return;
         }
         Node other = otherThan(node, call, nowNanos);

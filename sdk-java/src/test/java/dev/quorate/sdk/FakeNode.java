@@ -136,6 +136,11 @@ final class FakeNode {
     /** Null as in release 1.0.0. */
     private volatile Integer share;
 
+    /** What its messages say; 0 as in release 1.1.0. */
+    volatile long timeMillis;
+
+    volatile long leadMillis;
+
     volatile boolean readsRequests = true;
     /** Of more siblings a read gives as many and calls its answer partial. */
     volatile int siblingsPerAnswer = Integer.MAX_VALUE;
@@ -298,7 +303,10 @@ final class FakeNode {
     }
 
     private PipelineResponse.Builder message() {
-        PipelineResponse.Builder message = PipelineResponse.newBuilder().setEpoch(cluster.epoch);
+        PipelineResponse.Builder message = PipelineResponse.newBuilder()
+                .setEpoch(cluster.epoch)
+                .setTimeMillis(timeMillis)
+                .setLeadMillis(leadMillis);
         Integer announced = share;
         return announced == null ? message : message.setShare(announced);
     }

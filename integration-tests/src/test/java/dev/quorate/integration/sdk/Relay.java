@@ -92,6 +92,7 @@ final class Relay implements AutoCloseable {
     private final Set<Report> forwarded = new HashSet<>();
     private final RelayExpiries expiries = new RelayExpiries();
     private final SlowAttempts slow = new SlowAttempts();
+    private final Set<Object> missedWindows = new HashSet<>();
     private JsonObject plan = new JsonObject();
     private int faultsLeft;
     private int spared;
@@ -133,6 +134,11 @@ final class Relay implements AutoCloseable {
     /** Slow nodes answer in time again. */
     void mend() {
         allPorts().forEach(RelayPort::mend);
+    }
+
+    /** The writes that met the fault HANG reach their nodes, as after a pause. Returns how many they were, when all are answered. */
+    int deliverLate() {
+        return allPorts().stream().mapToInt(RelayPort::deliverLate).sum();
     }
 
     /** Lets the answers go that wait for a refusal. */
@@ -190,12 +196,17 @@ final class Relay implements AutoCloseable {
         Target key = targetOf(operation);
         Object request =
                 operation.hasGet() ? operation.getGet() : optionsOf(operation).getRequestId();
-        if (slow.isRepetition(key, request)) {
+        if (missedWindows.remove(request) || slow.isRepetition(key, request)) {
             return Fault.NONE;
         }
         Fault fault = plannedFor(port, operation);
         slow.passed(key, request, fault != Fault.NONE || port.lasting() != Fault.NONE);
         return fault;
+    }
+
+    /** A slow machine has made the write miss its window, so its next attempt is not counted. */
+    synchronized void missedWindow(Operation write) {
+        missedWindows.add(optionsOf(write).getRequestId());
     }
 
     /** Counts the operation, and takes its fault from the plan. */

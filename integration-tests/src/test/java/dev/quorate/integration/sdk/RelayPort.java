@@ -7,11 +7,13 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.testing.Patience;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -52,6 +54,7 @@ final class RelayPort implements AutoCloseable {
     private final Server server;
 
     private final List<RelayStream> streams = new CopyOnWriteArrayList<>();
+    private final List<PipelineRequest.Operation> withheld = new CopyOnWriteArrayList<>();
 
     /** Completed when answers that are held may go on. */
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
@@ -106,6 +109,30 @@ final class RelayPort implements AutoCloseable {
     void announce(int changed) {
         share = changed;
         streams.forEach(RelayStream::pushShare);
+    }
+
+    void withhold(PipelineRequest.Operation operation) {
+        withheld.add(operation);
+    }
+
+    /** For puts and deletes. Nobody waits for their outcomes any more. */
+    int deliverLate() {
+        MultiWriteRequest.Builder writes = MultiWriteRequest.newBuilder();
+        for (PipelineRequest.Operation late : withheld) {
+            if (late.hasPut()) {
+                writes.addWritesBuilder().setPut(late.getPut());
+            } else {
+                writes.addWritesBuilder().setDelete(late.getDelete());
+            }
+        }
+        withheld.clear();
+        if (writes.getWritesCount() > 0) {
+            KvServiceGrpc.newBlockingStub(node)
+                    .withDeadlineAfter(Patience.LIMIT)
+                    .multiWrite(writes.build())
+                    .forEachRemaining(outcome -> {});
+        }
+        return writes.getWritesCount();
     }
 
     Fault lasting() {

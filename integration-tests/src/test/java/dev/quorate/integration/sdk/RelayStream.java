@@ -44,6 +44,8 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     /** The fields that each message repeats, as the node has sent them last. Null until its greeting. */
     private @Nullable PipelineResponse standing;
 
+    private long standingSinceNanos;
+
     /** Completed when the last message has gone, so that none overtakes a delayed one. */
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
 
@@ -114,7 +116,10 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
                     refuse(operation);
                     relay.refused();
                 }
-                case HANG -> port.suffer(Fault.FREEZE);
+                case HANG -> {
+                    port.withhold(operation);
+                    port.suffer(Fault.FREEZE);
+                }
                 case LIMP -> port.announce(0);
                 default -> {
                     PipelineRequest.Operation changed = fault.isRace() ? asSibling(operation) : operation;
@@ -129,7 +134,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     private synchronized void refuse(PipelineRequest.Operation operation) {
         var refused =
                 PipelineResponse.Outcome.newBuilder().setId(operation.getId()).setError(relay.refusal());
-        send((standing == null ? PipelineResponse.newBuilder() : standing.toBuilder()).addOutcomes(refused));
+        send((standing == null ? PipelineResponse.newBuilder() : repeated(standing)).addOutcomes(refused));
     }
 
     private synchronized void expect(PipelineRequest.Operation operation, Fault fault) {
@@ -156,7 +161,16 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
 
     /** Returns whether the operation goes to the node again, in place of this answer. */
     private boolean asksAgain(PipelineResponse.Outcome outcome) {
-        if (passesShares || !outcome.hasError() || !OF_A_STARVED_NODE.contains(reasonOf(outcome))) {
+        ErrorInfo refusal = errorOf(outcome);
+        if (refusal.containsMetadata("needed_millis")) {
+            // Only the client can give it another window.
+            Open missed = open.get(outcome.getId());
+            if (missed.fault() == Fault.NONE) {
+                relay.missedWindow(missed.operation());
+            }
+            return false;
+        }
+        if (passesShares || !OF_A_STARVED_NODE.contains(refusal.getReason())) {
             return false;
         }
         PipelineRequest again = PipelineRequest.newBuilder()
@@ -166,14 +180,14 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         return true;
     }
 
-    private static String reasonOf(PipelineResponse.Outcome refused) {
+    private static ErrorInfo errorOf(PipelineResponse.Outcome refused) {
         try {
             for (Any detail : refused.getError().getDetailsList()) {
                 if (detail.is(ErrorInfo.class)) {
-                    return detail.unpack(ErrorInfo.class).getReason();
+                    return detail.unpack(ErrorInfo.class);
                 }
             }
-            return "";
+            return ErrorInfo.getDefaultInstance();
         } catch (InvalidProtocolBufferException damaged) {
             throw new UncheckedIOException(damaged);
         }
@@ -197,20 +211,29 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         }
     }
 
+    /** The node's time goes on between its messages. */
+    private PipelineResponse.Builder repeated(PipelineResponse fields) {
+        long passedMillis = fields.getTimeMillis() == 0 ? 0 : (System.nanoTime() - standingSinceNanos) / 1_000_000;
+        return fields.toBuilder()
+                .setTimeMillis(fields.getTimeMillis() + passedMillis)
+                .setLeadMillis(Math.max(0, fields.getLeadMillis() - passedMillis));
+    }
+
     private synchronized void pong() {
         if (standing != null) {
-            send(standing.toBuilder().setPong(true));
+            send(repeated(standing).setPong(true));
         }
     }
 
     synchronized void pushShare() {
         if (standing != null) {
-            send(standing.toBuilder());
+            send(repeated(standing));
         }
     }
 
     @Override
     public synchronized void onNext(PipelineResponse response) {
+        standingSinceNanos = System.nanoTime();
         standing =
                 response.toBuilder().clearGreeting().clearOutcomes().clearPong().build();
         PipelineResponse.Builder changed = response.toBuilder()

@@ -178,6 +178,11 @@ final class SituationRun implements AutoCloseable {
             case "share" ->
                 portOf(fields.get("node")).announce(fields.get("share").getAsInt());
             case "mend" -> relay.mend();
+            case "deliver" -> {
+                JsonObject result = new JsonObject();
+                result.addProperty("delivered", relay.deliverLate());
+                return result;
+            }
             case "balance" -> balance(portOf(fields.get("node")));
             case "calls" -> {
                 return calls(fields.get("node").getAsString());

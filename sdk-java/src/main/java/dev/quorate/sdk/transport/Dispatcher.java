@@ -37,6 +37,10 @@ final class Dispatcher {
         return outbox.size() + outstanding.count();
     }
 
+    int unanswered() {
+        return outstanding.count();
+    }
+
     boolean hasUnsent() {
         return !outbox.isEmpty();
     }

@@ -76,6 +76,9 @@ public final class NodeConnection {
     /** Shorter still, because the new connection may lead to the frozen node that the client wants to leave. */
     private static final int RECONNECT_GREETING_SECONDS = 1;
 
+    /** A node may need a millisecond for each unanswered operation, up to this time. */
+    private static final int LONGEST_BACKLOG_MILLIS = 4_000;
+
     private final ClientLoop loop;
     private final ConnectionSettings settings;
     private final String address;
@@ -174,6 +177,17 @@ public final class NodeConnection {
     /** The percentage of its keys that the node asks for. */
     public int share() {
         return stream == null ? OwnerOrder.FULL_SHARE : stream.share();
+    }
+
+    /** For an exchange that is leaving: the time that the node would give a write now; 0 if it does not tell. */
+    public long nodeMillis(Exchange exchange) {
+        PipelineStream teller = exchange.stream == null ? stream : exchange.stream;
+        return teller == null ? 0 : teller.nodeMillis(loop.nanos());
+    }
+
+    /** For an exchange that is leaving: how long the other unanswered ones may take. */
+    public long backlogMillis() {
+        return Math.min(dispatcher.unanswered() - 1, LONGEST_BACKLOG_MILLIS);
     }
 
     /** Whether the exchange was sent to a process that {@link #reconnect} has left since. */

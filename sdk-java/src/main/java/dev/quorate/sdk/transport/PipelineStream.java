@@ -49,6 +49,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private long messageDueNanos;
 
     private long lastMessageNanos;
+    private long timeMillis;
+    private long leadMillis;
     private boolean finished;
     private long lastDeadlineNanos;
 
@@ -72,6 +74,11 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** As the last message gave it. */
     int share() {
         return share;
+    }
+
+    /** The time that the node would give a write now, as far as its last message tells; 0 if it is of a release without windows. */
+    long nodeMillis(long nowNanos) {
+        return timeMillis == 0 ? 0 : timeMillis + Math.max(leadMillis, (nowNanos - lastMessageNanos) / 1_000_000);
     }
 
     /** Of the node, once the stream has got as far as that. */
@@ -175,6 +182,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         lastMessageNanos = connection.nanos();
         sentSinceLastMessage = false;
         lag.heard(lastMessageNanos);
+        timeMillis = message.getTimeMillis();
+        leadMillis = message.getLeadMillis();
         if (message.getPong()) {
             lag.ponged(lastMessageNanos);
         }

@@ -1,0 +1,59 @@
+package dev.quorate.sdk;
+
+import dev.quorate.proto.kv.v1.AttemptWindow;
+import dev.quorate.sdk.transport.Failure;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Gives each attempt to write a latest value a later window of time than all attempts that may still be applied. So none of those can replace the
+ * caller's next write (rules.md T5). Such a call has one open attempt at a time. Confined to the client's loop.
+ */
+final class AttemptWindows {
+    private static final long FIRST_LENGTH_MILLIS = 500;
+    private static final long LONGEST_MILLIS = 8_000;
+
+    /** So many attempts that have missed their windows are repeated at once and without budget. */
+    private static final int FREE_MISSES = 6;
+
+    private long afterMillis;
+    private long untilMillis;
+    private long neededMillis;
+    private int misses;
+    private long waitMillis;
+    private long lengthMillis = FIRST_LENGTH_MILLIS;
+
+    /** @param nodeMillis the time that the attempt's node would give a write now */
+    AttemptWindow next(long nodeMillis, long backlogMillis) {
+        afterMillis = untilMillis;
+        untilMillis = Math.max(nodeMillis + backlogMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
+        waitMillis = Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, 1_000));
+        return AttemptWindow.newBuilder()
+                .setAfterMillis(afterMillis)
+                .setUntilMillis(untilMillis)
+                .build();
+    }
+
+    /** How long the last attempt may wait at its node for its turn or its window, which is no sign of trouble. */
+    long waitNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(waitMillis);
+    }
+
+    /** The last attempt has ended with this failure. Returns whether the next one is immediate and free. */
+    boolean failed(Failure failure, long tookNanos) {
+        if (!RetryPolicy.possiblyApplied(failure)) {
+            untilMillis = afterMillis;
+        }
+        String needed = failure.details().get("needed_millis");
+        if (needed == null || !needed.matches("[0-9]{1,15}")) {
+            return false;
+        }
+        neededMillis = Math.max(neededMillis, Long.parseLong(needed));
+        lengthMillis = Math.min(LONGEST_MILLIS, 2 * Math.max(lengthMillis, tookNanos / 1_000_000));
+        return ++misses <= FREE_MISSES;
+    }
+
+    /** The last attempt is over. Whatever fails from now on says nothing about its window. */
+    void close() {
+        afterMillis = untilMillis;
+    }
+}

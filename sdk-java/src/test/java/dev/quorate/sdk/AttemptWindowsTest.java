@@ -1,0 +1,105 @@
+package dev.quorate.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.rpc.Code;
+import dev.quorate.proto.kv.v1.AttemptWindow;
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.sdk.FakeNode.Reaction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The clocks of both nodes stand at 1000, and the client's moves only when the test says so. */
+class AttemptWindowsTest {
+    private final FakeCluster cluster = new FakeCluster(2);
+    private final Queue<Reaction> reactions = new ConcurrentLinkedQueue<>();
+    private QuorateClient client;
+
+    AttemptWindowsTest() {
+        cluster.level = 7;
+        cluster.type = BucketType.BUCKET_TYPE_LATEST;
+        for (FakeNode node : cluster.nodes) {
+            node.timeMillis = 1_000;
+            node.reaction = request -> Objects.requireNonNullElse(reactions.poll(), new Reaction.Serve());
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        client.close();
+        cluster.close();
+    }
+
+    private Bucket<String> connect(Reaction... first) {
+        reactions.addAll(List.of(first));
+        client = cluster.client(cluster.builder().attemptTimeout(Duration.ofMillis(500)));
+        return client.bucket("default", Codec.utf8());
+    }
+
+    private List<String> windows() {
+        return cluster.nodes.stream()
+                .flatMap(node -> node.operations.stream())
+                .map(operation -> operation.getPut().getOptions().getWindow())
+                .sorted(Comparator.comparingLong(AttemptWindow::getUntilMillis))
+                .map(window -> window.getAfterMillis() + "-" + window.getUntilMillis())
+                .toList();
+    }
+
+    private static Reaction missed(String reason, long neededMillis) {
+        return new Reaction.Refuse(FakeNode.status(
+                Code.UNAVAILABLE, reason, "missed", Map.of("needed_millis", Long.toString(neededMillis))));
+    }
+
+    @Test
+    void aRetryComesAfterAnAttemptThatMayHaveBeenApplied() {
+        connect(new Reaction.Break()).put("k", "v");
+
+        assertThat(windows()).containsExactly("0-1500", "1500-2000");
+    }
+
+    @Test
+    void aMissedWindowIsRepeatedAtOnceWithALongerOne() {
+        connect(missed("OVERLOADED", 5_000), missed("QUORUM_NOT_MET", 7_000)).put("k", "v");
+
+        assertThat(windows()).containsExactly("0-1500", "0-6000", "6000-9000");
+    }
+
+    @Test
+    void theLeadOfANodeIsNotCarriedForward() {
+        cluster.nodes.forEach(node -> node.leadMillis = 20_000);
+        Bucket<String> bucket = connect();
+        bucket.put("k", "v");
+        cluster.time.advance(Duration.ofSeconds(1));
+        bucket.put("k", "v");
+
+        assertThat(windows()).containsExactly("0-21500", "0-21500");
+    }
+
+    @Test
+    void aRetryIsNotGivenUpWhileItsNodeWaitsForTheWindow() {
+        var write =
+                connect(missed("QUORUM_NOT_MET", 1_001), new Reaction.Silence()).putAsync("k", "v");
+        await().until(() -> windows().size() == 2);
+
+        cluster.time.assertHappensAfter(
+                Duration.ofSeconds(1), () -> client.counters().retries() == 2);
+        write.join();
+    }
+
+    @Test
+    void nodesThatTellNoTimeGetNoWindow() {
+        cluster.nodes.forEach(node -> node.timeMillis = 0);
+        connect().put("k", "v");
+
+        assertThat(windows()).containsExactly("0-0");
+    }
+}

@@ -1,0 +1,62 @@
+import asyncio
+
+from virtual_cluster import VirtualTestCase
+
+
+class WindowTest(VirtualTestCase):
+    """The nodes' timestamps stand at 100,000, far ahead of their time, so that the windows do not depend on the moment."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        for node in self.nodes:
+            node.time_millis, node.lead_millis = 1, 99_999
+
+    def windows(self) -> list[tuple[int, int]]:
+        sent = [request.options.window for node in self.nodes for request in node.requests]
+        return [(window.after_millis, window.until_millis) for window in sent]
+
+    async def test_a_repeated_write_comes_after_the_open_attempt(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        await self.profiles.delete("key")
+        self.assertEqual(self.windows(), [(0, 100_500), (100_500, 101_000)])
+
+    async def test_only_the_success_of_the_last_attempt_counts(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        self.b.work_seconds = 1
+        self.later(0.8, self.a.thaw)
+        self.assertGreater(await self.seconds_of(self.profiles.put("key", "v")), 1.5)
+
+    async def test_a_missed_window_is_repeated_for_free_with_a_longer_one(self) -> None:
+        await self.connected()
+        self.a.refuse = lambda _: "OVERLOADED@200000"
+        self.b.refuse = lambda _: "QUORUM_NOT_MET@300000"
+        await self.profiles.put("key", "v")
+        self.assertEqual(self.windows(), [(0, 100_500), (0, 201_000), (201_000, 302_000)])
+        self.assertEqual(self.client.counters["retries"], 0)
+
+    async def test_the_next_window_allows_for_a_slow_cluster(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 1.8
+        self.a.refuse = lambda _: "OVERLOADED@200000"
+        await self.profiles.put("key", "v")
+        self.assertAlmostEqual(self.windows()[1][1], 203_600, delta=10)
+
+    async def test_the_windows_of_a_burst_allow_for_its_queue(self) -> None:
+        await self.connected()
+        await asyncio.gather(*(self.profiles.put(f"key{number}", "v") for number in range(3)))
+        self.assertEqual(self.windows(), [(0, 100_500), (0, 100_501), (0, 100_502)])
+
+    async def test_the_time_of_a_silent_node_is_carried_forward(self) -> None:
+        await self.connected()
+        await asyncio.sleep(198)
+        await self.profiles.put("key", "v")
+        self.assertAlmostEqual(self.windows()[0][1], 200_500, delta=200)
+
+    async def test_other_types_and_earlier_nodes_get_no_window(self) -> None:
+        await self.connected()
+        self.a.time_millis = 0
+        await self.default.put("key", "v")
+        await self.profiles.put("key", "v")
+        self.assertEqual(self.windows(), [(0, 0), (0, 0)])
