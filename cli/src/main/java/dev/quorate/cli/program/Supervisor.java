@@ -115,10 +115,16 @@ public final class Supervisor implements AutoCloseable {
 
     public Outcome run(ProcessBuilder command, TimeLimit limit) throws InterruptedException {
         Guard started = guard();
+        Ending ending = new Ending(grace, limit.notice());
+        if (!limit.equals(TimeLimit.NONE)) {
+            // Before the start, or a pause of kvctl soon after it would leave the command without a deadline.
+            long nowNanos = System.nanoTime();
+            guardUntil(ending.deadlineNanos(limit.left().get(), nowNanos));
+        }
         Process process = Invocation.start(command);
         started.watch(process.pid());
         tree.add(process.toHandle());
-        Ending ending = new Ending(grace, limit.notice());
+
         try {
             supervise(process, ending, limit);
         } catch (InterruptedException | RuntimeException failure) {
