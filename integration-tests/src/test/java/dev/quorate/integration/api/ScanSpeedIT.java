@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -77,17 +78,21 @@ final class ScanSpeedIT {
 
     private static void write(Bucket<String> bucket, int first, int endExclusive) {
         for (int from = first; from < endExclusive; from += WRITES_AT_ONCE) {
-            CompletableFuture.allOf(IntStream.range(from, Math.min(from + WRITES_AT_ONCE, endExclusive))
-                            .mapToObj(key -> bucket.putAsync("k" + key, VALUE))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join();
+            int begin = from;
+            Starvation.outlast(() -> CompletableFuture.allOf(
+                            IntStream.range(begin, Math.min(begin + WRITES_AT_ONCE, endExclusive))
+                                    .mapToObj(key -> bucket.putAsync("k" + key, VALUE))
+                                    .toArray(CompletableFuture<?>[]::new))
+                    .thenApply(written -> true)
+                    .join());
         }
     }
 
     private static void report(String situation, Bucket<String> bucket, int keys) {
         for (int round = 0; round < ROUNDS; round++) {
             long beganNanos = System.nanoTime();
-            assertThat(bucket.scan().stream().count()).isEqualTo(keys);
+            assertThat(Starvation.<Long>outlast(() -> bucket.scan().stream().count()))
+                    .isEqualTo(keys);
             System.out.printf(
                     "%s: %s: %,d keys in %.3f s%n", TEST, situation, keys, (System.nanoTime() - beganNanos) / 1e9);
         }

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -181,7 +180,7 @@ final class ScanUnderLoadIT {
             turn.recordValue(System.nanoTime() - dueNanos);
             if (failure != null) {
                 failuresByMessage.merge(withoutNumbers(failure), 1L, Long::sum);
-                if (!Starvation.explains(failure instanceof CompletionException ? failure.getCause() : failure)) {
+                if (!Starvation.explains(failure)) {
                     unexplained = failure;
                 }
             }

@@ -80,29 +80,40 @@ final class OldCopyIT {
                 folder, ClusterPlan.of(3, Trial.SEED).withSlots(SLOTS).inThisJvmExcept(3))) {
             cluster = started;
             ClusterNode copied = cluster.node(3);
-            succeeds(copied, "put session alice --w 3");
+            awaitRecovered();
+            writeAtAll("put session alice");
             copied.pause();
             Path snapshot = copy(copied.folder().resolve("data"), folder.resolve("snapshot"));
             copied.resume();
             cluster.awaitReady();
-            succeeds(copied, "del session --w 3");
+            writeAtAll("del session");
+            // Only the copied node can answer the gossip then.
+            assertThat(cluster.node(2).stop()).isZero();
             awaitGossip(cluster.node(1));
             copied.kill();
+            cluster.node(2).start();
 
             start(copied, "--dir '" + snapshot + "'");
 
-            assertThat(copied.logText()).contains("remembers that the log of this node was synced up to");
-            assertThat(kvctl(copied, "get session --r 1").out()).doesNotContain("alice");
+            // On a busy machine its peer may answer late. RolledBackDiskTest has the reads before the recovery.
+            await().untilAsserted(() ->
+                    assertThat(copied.logText()).contains("remembers that the log of this node was synced up to"));
             awaitRecovered();
             assertThat(kvctl(copied, "get session --r 1").exitCode()).isEqualTo(4);
         }
     }
 
-    /** Waits for several rounds, each of which asks both peers. */
+    /** A node that was just paused may still count as unreachable. */
+    private void writeAtAll(String words) {
+        Polls.sparingly(words)
+                .until(() -> kvctl(cluster.node(1), words + " --w 3").exitCode() == 0);
+    }
+
+    /** Waits for more answers than can have been under way. */
     private static void awaitGossip(ClusterNode node) {
         DoubleSupplier answered = () -> node.metric("gossip_exchanges_total") - node.metric("gossip_unanswered_total");
         double before = answered.getAsDouble();
-        Polls.sparingly("gossip of " + node.id()).until(() -> answered.getAsDouble() >= before + 8);
+        Polls.sparingly("gossip of " + node.id()).until(() -> answered.getAsDouble() >= before + 4);
     }
 
     /** @param options of {@code kvnode run}, as a shell reads them */

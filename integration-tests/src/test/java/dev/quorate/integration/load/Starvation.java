@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 
 /** The failures that a busy machine may cause in a healthy cluster: overload and timeouts. Only tests on virtual time can demand that there are none. */
 public final class Starvation {
@@ -25,6 +26,9 @@ public final class Starvation {
 
     /** @param failure of the SDK, or of a plain gRPC stub */
     public static boolean explains(Throwable failure) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return explains(failure.getCause());
+        }
         if (failure instanceof StatusRuntimeException status) {
             return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
                     || REASONS.stream().anyMatch(reason -> reason.name().equals(reasonOf(status)));
