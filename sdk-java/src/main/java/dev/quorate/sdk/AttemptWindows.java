@@ -26,7 +26,8 @@ final class AttemptWindows {
     AttemptWindow next(long nodeMillis, long backlogMillis) {
         afterMillis = untilMillis;
         untilMillis = Math.max(nodeMillis + backlogMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
-        waitMillis = Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, 1_000));
+        waitMillis =
+                Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, 1_000)) + lengthMillis - FIRST_LENGTH_MILLIS;
         return AttemptWindow.newBuilder()
                 .setAfterMillis(afterMillis)
                 .setUntilMillis(untilMillis)

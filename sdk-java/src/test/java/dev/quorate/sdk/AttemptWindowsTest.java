@@ -90,8 +90,9 @@ class AttemptWindowsTest {
                 connect(missed("QUORUM_NOT_MET", 1_001), new Reaction.Silence()).putAsync("k", "v");
         await().until(() -> windows().size() == 2);
 
+        // The window opens after 500 ms, and lasts a second.
         cluster.time.assertHappensAfter(
-                Duration.ofSeconds(1), () -> client.counters().retries() == 2);
+                Duration.ofMillis(1_500), () -> client.counters().retries() == 2);
         write.join();
     }
 

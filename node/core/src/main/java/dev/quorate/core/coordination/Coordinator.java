@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * sloppy, this node coordinates it as a fallback. Confined to the event loop.
  */
 public final class Coordinator {
-    /** Enough for the rest of a usual window. One that begins later still comes from a clock or a value that is ahead anyway. */
+    /** Enough for the rest of a usual window. The longer one of a burst puts times ahead by less than a restart does (rules.md A15). */
     private static final long LONGEST_WINDOW_WAIT_MILLIS = 1_000;
 
     private final LocalReplica local;

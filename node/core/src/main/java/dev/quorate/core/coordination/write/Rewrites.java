@@ -121,7 +121,7 @@ final class Rewrites {
 
     /**
      * The result if the read fails or no second dot can be minted. A latest value may then have lost to an earlier write. A client
-     * with windows can safely repeat it, so it gets no success, unless it has chosen sloppy writes (rules.md T5).
+     * with windows can safely repeat it, so it gets no success, unless the write is sloppy and has not missed its window (rules.md T5).
      *
      * @param neededMillis 0 unless the second write has missed the window
      */
