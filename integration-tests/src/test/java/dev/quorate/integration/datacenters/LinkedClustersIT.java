@@ -15,6 +15,7 @@ import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.WriteOptions;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -358,7 +359,13 @@ final class LinkedClustersIT {
         WriteOptions blind = WriteOptions.DEFAULT.withCarryContext(false).withTimeout(Trial.TIMEOUT);
         try (QuorateClient client = site.cluster().client()) {
             for (int i = 0; i < megabytes; i++) {
-                client.bucket("piles", Codec.utf8()).put("large", (site.name() + i).repeat(200_000), blind);
+                String value = (site.name() + i).repeat(200_000);
+                // A slow disk makes the log refuse such a record for a while. Nothing is written then, so no sibling is
+                // added.
+                await().ignoreExceptionsMatching(thrown -> thrown instanceof QuorateException refused
+                                && refused.reason() == QuorateException.Reason.OVERLOADED
+                                && !refused.outcomeUnknown())
+                        .until(() -> client.bucket("piles", Codec.utf8()).put("large", value, blind), written -> true);
             }
         }
     }
