@@ -180,7 +180,10 @@ final class ExpiringClients implements Workload.Clients {
         List<ValueNotes> shown = notesOf(key, answer);
         for (ValueNotes notes : key.values) {
             if (!shown.contains(notes)) {
-                boolean known = (atRest || strict && notes.cluster == cluster) && notes.acknowledgedNanos < begunNanos;
+                // A partial answer says that the key has more values than it shows.
+                boolean known = (atRest || strict && notes.cluster == cluster)
+                        && notes.acknowledgedNanos < begunNanos
+                        && !answer.partial();
                 // A read need not see a touch that ended after it began.
                 long livesUntilNanos =
                         notes.extendedNanos < begunNanos ? notes.livesUntilNanos : notes.untouchedUntilNanos;
