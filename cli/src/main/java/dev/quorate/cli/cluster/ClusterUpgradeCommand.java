@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
             "Level 5 brings autoscaling. Level 6 brings bucket types and raising the replicas.",
             "Level 7 brings the change feed, and stores records in sorted runs.",
             "Level 8 brings exact expiry, and buckets with a separator for queries.",
+            "Level 9 keeps a repeated add from bringing a removed item of a set back.",
             "Exits with 6 if a node runs an earlier release or is unreachable.",
             "",
             "Example:",

@@ -47,7 +47,7 @@ final class ClientCalls {
         return new ClientWrite(
                 "",
                 Bytes.utf8(key),
-                Bytes.utf8(value),
+                value == null ? null : Bytes.utf8(value),
                 context,
                 Consistency.DEFAULT,
                 OptionalInt.empty(),

@@ -68,10 +68,14 @@ class LifecycleWorld {
 
     /** @param third the bucket with the id 3 */
     LifecycleWorld(String bucket, LifecycleConfig times, Bucket third) {
+        this(bucket, times, third, Feature.LATEST_LEVEL);
+    }
+
+    LifecycleWorld(String bucket, LifecycleConfig times, Bucket third, int level) {
         List<Member> members = CoreNode.members(5);
         this.bucket = bucket;
-        this.cluster = new ManualCluster(RingState.of(
-                SlotAllocator.initial(members.subList(0, 4), 3, 3), members.subList(4, 5), Feature.LATEST_LEVEL));
+        this.cluster = new ManualCluster(
+                RingState.of(SlotAllocator.initial(members.subList(0, 4), 3, 3), members.subList(4, 5), level));
         cluster.restartWith(times);
         changeBuckets(catalog -> catalog.with(third));
         List<NodeId> owners = replica(new NodeId(1)).ownership().owners(key(), hash());

@@ -36,6 +36,10 @@ final class MergingWorld extends LifecycleWorld {
         super(TYPED, times, typed(type, 3));
     }
 
+    MergingWorld(BucketType type, int level) {
+        super(TYPED, QUICK, typed(type, 3), level);
+    }
+
     static Bucket typed(BucketType type, int n) {
         int majority = n / 2 + 1;
         return new Bucket(

@@ -36,6 +36,7 @@ class PauseSimulationTest {
     @ParameterizedTest
     @CsvSource({
         "T5_WINDOWS_ARE_IGNORED, ATTEMPTS, I30",
+        "N9_A_REPETITION_LEAVES_NO_MARK, ATTEMPTS, I32",
         "Z6_THE_TIME_OF_PEERS_IS_IGNORED, TIME, I20",
         "A25_THE_LOG_IS_NOT_COMPARED, DISK, I30"
     })

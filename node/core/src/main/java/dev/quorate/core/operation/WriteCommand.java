@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param carried whether an SDK has remembered {@code seen}, and the caller gave no context
  * @param mutation null for a put or delete
  * @param level from which {@code w} was computed, and is computed again if the replicas are raised; null if the client gave a number
- * @param window null unless the client gave one, and the bucket has the type latest
+ * @param window null unless the client gave one, and the bucket has the type latest or set
  */
 public record WriteCommand(
         Key key,

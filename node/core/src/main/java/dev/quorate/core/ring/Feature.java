@@ -50,13 +50,15 @@ public enum Feature {
     /** The ring remembers where the versions of dropped linearizable buckets began. */
     DROPPED_VERSIONS(8),
     /** Buckets can have a separator, and their keys can be queried in order. */
-    GROUPS(8);
+    GROUPS(8),
+    /** The items of a set name the call that added them, and a repetition voids those of its earlier attempts. */
+    REPETITION_MARKS(9);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 8;
+    public static final int LATEST_LEVEL = 9;
 
     private final int level;
 

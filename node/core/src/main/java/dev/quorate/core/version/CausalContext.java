@@ -216,6 +216,15 @@ public final class CausalContext {
         return entry >= 0 && lasts[entry] >= dot.sequence() && actors[entry].compareTo(dot.actor()) == 0 ? entry : -1;
     }
 
+    /** How many of the last entries have actors with this cluster number or a higher one. */
+    int entriesFromCluster(int cluster) {
+        int first = actors.length;
+        while (first > 0 && actors[first - 1].cluster() >= cluster) {
+            first--;
+        }
+        return actors.length - first;
+    }
+
     Actor actorOf(int entry) {
         return actors[entry];
     }

@@ -11,9 +11,19 @@ import dev.quorate.core.model.Check;
  * @param expirySeconds since 2020; from then on the value is not shown. {@link #NO_EXPIRY} for none. A touch raises it, so copies of one write may differ in it
  * @param latestWins whether a merge keeps only the sibling with the highest time, as in a bucket of the type latest
  * @param earlyMillis 0 to 999: a linearizable value ends so long before {@code expirySeconds}. Collection and reminders go by the whole second
+ * @param call for an item of a set, a hash of the request id that added it, so that {@link RepetitionMarks} can void it; else {@link #NO_CALL}
  */
 public record Sibling(
-        Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds, boolean latestWins, int earlyMillis) {
+        Dot dot,
+        long hybridTime,
+        Content kind,
+        Bytes value,
+        int expirySeconds,
+        boolean latestWins,
+        int earlyMillis,
+        long call) {
+    public static final long NO_CALL = 0;
+
     /** Later than every expiry. */
     public static final int NO_EXPIRY = Integer.MAX_VALUE;
 
@@ -52,6 +62,17 @@ public record Sibling(
                 expirySeconds);
     }
 
+    public Sibling(
+            Dot dot,
+            long hybridTime,
+            Content kind,
+            Bytes value,
+            int expirySeconds,
+            boolean latestWins,
+            int earlyMillis) {
+        this(dot, hybridTime, kind, value, expirySeconds, latestWins, earlyMillis, NO_CALL);
+    }
+
     public Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds, boolean latestWins) {
         this(dot, hybridTime, kind, value, expirySeconds, latestWins, 0);
     }
@@ -64,6 +85,10 @@ public record Sibling(
         this(dot, hybridTime, kind, value, expirySeconds, false);
     }
 
+    public static Sibling item(Dot dot, long hybridTime, Bytes value, int expirySeconds, long call) {
+        return new Sibling(dot, hybridTime, Content.VALUE, value, expirySeconds, false, 0, call);
+    }
+
     public boolean expires() {
         return expirySeconds != NO_EXPIRY;
     }
@@ -74,12 +99,12 @@ public record Sibling(
     }
 
     public Sibling withExpiry(int seconds) {
-        return new Sibling(dot, hybridTime, kind, value, seconds, latestWins);
+        return new Sibling(dot, hybridTime, kind, value, seconds, latestWins, 0, call);
     }
 
     /** The same write with its value in another form. */
     public Sibling withValue(Content otherKind, Bytes other) {
-        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds, latestWins, earlyMillis);
+        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds, latestWins, earlyMillis, call);
     }
 
     /** Whether clients can see it, until it expires. */

@@ -37,7 +37,7 @@ public final class VersionRules {
     }
 
     /**
-     * The union of both: a sibling stays unless the other side has seen it and no longer has it. Commutative,
+     * The union of both: a sibling stays unless the other side has seen it and no longer has it, or voids it. Commutative,
      * associative and idempotent. Returns {@code a}, or else {@code b}, itself if that one contains everything already.
      * Counters merge their contents, and of the type latest only one sibling stays.
      */
@@ -48,12 +48,24 @@ public final class VersionRules {
         if (a.counter() != null && b.counter() != null) {
             return counters.merge(a, b);
         }
-        CausalContext context = a.context().union(b.context());
+        CausalContext context = union(a.context(), b.context());
         if (areRivals(a, b)) {
             VersionedObject winner = latest.beats(a.siblingArray()[0], b.siblingArray()[0]) ? a : b;
             return winner.context().includes(context) ? winner : new VersionedObject(context, winner.siblingArray());
         }
         return mergeSiblings(a, b, context);
+    }
+
+    /** Returns {@code a} itself if the other adds nothing that is kept. */
+    private static CausalContext union(CausalContext a, CausalContext b) {
+        CausalContext all = a.union(b);
+        CausalContext kept = RepetitionMarks.latest(all, RepetitionMarks.KEPT);
+        return kept != all && a.includes(kept) ? a : kept;
+    }
+
+    /** Whether an object without this sibling has no use for it. */
+    private static boolean supersedes(VersionedObject object, Sibling absent) {
+        return object.context().covers(absent.dot()) || RepetitionMarks.voids(object.context(), absent);
     }
 
     /** Whether they are two writes of which only the later one stays. */
@@ -77,7 +89,7 @@ public final class VersionRules {
                     ? 1
                     : j == right.length ? -1 : left[i].dot().compareTo(right[j].dot());
             if (order < 0) {
-                if (b.context().covers(left[i].dot())) {
+                if (supersedes(b, left[i])) {
                     isLeft = false;
                 } else {
                     kept[size++] = left[i];
@@ -85,7 +97,7 @@ public final class VersionRules {
                 }
                 i++;
             } else if (order > 0) {
-                if (a.context().covers(right[j].dot())) {
+                if (supersedes(a, right[j])) {
                     isRight = false;
                 } else {
                     kept[size++] = right[j];
@@ -207,10 +219,10 @@ public final class VersionRules {
 
     /**
      * The context in an answer with all siblings of the object. Merges between replicas never prune, so it is cut here
-     * to what a token can hold: a client could never use a larger one.
+     * to what a token can hold: a client could never use a larger one. Nor does a client need the marks of a set.
      */
     public CausalContext readContext(VersionedObject object) {
-        CausalContext context = object.context();
+        CausalContext context = RepetitionMarks.latest(object.context(), 0);
         CausalContext kept = context.entryCount() > CONTEXT_ENTRIES_KEPT ? prune(context, object.dots()) : context;
         Sibling only = object.latest();
         return only == null ? kept : LatestRules.withTime(kept, only);
@@ -311,12 +323,12 @@ public final class VersionRules {
                     ? 1
                     : j == right.length ? -1 : left[i].dot().compareTo(right[j].dot());
             if (order < 0) {
-                boolean superseded = b.context().covers(left[i].dot());
+                boolean superseded = supersedes(b, left[i]);
                 rightKnowsMore |= superseded;
                 leftKnowsMore |= !superseded;
                 i++;
             } else if (order > 0) {
-                boolean superseded = a.context().covers(right[j].dot());
+                boolean superseded = supersedes(a, right[j]);
                 leftKnowsMore |= superseded;
                 rightKnowsMore |= !superseded;
                 j++;

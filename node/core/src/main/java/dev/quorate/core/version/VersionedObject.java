@@ -29,6 +29,9 @@ public final class VersionedObject {
     /** In the byte of the kind: {@link Sibling#earlyMillis} follows the expiry. */
     private static final int ENDS_EARLY = 0x20;
 
+    /** In the byte of the kind: {@link Sibling#call} comes before the value. */
+    private static final int NAMES_CALL = 0x10;
+
     private static final Sibling.Content[] KINDS = Sibling.Content.values();
 
     private final CausalContext context;
@@ -254,6 +257,7 @@ public final class VersionedObject {
                     + 1
                     + (sibling.expires() ? Wire.varintSize(sibling.expirySeconds()) : 0)
                     + (sibling.earlyMillis() != 0 ? Wire.varintSize(sibling.earlyMillis()) : 0)
+                    + (sibling.call() != Sibling.NO_CALL ? Long.BYTES : 0)
                     + Wire.varintSize(length)
                     + length;
         }
@@ -268,12 +272,16 @@ public final class VersionedObject {
             array[position++] = (byte) (sibling.kind().ordinal()
                     | (sibling.expires() ? EXPIRES : 0)
                     | (sibling.earlyMillis() != 0 ? ENDS_EARLY : 0)
+                    | (sibling.call() != Sibling.NO_CALL ? NAMES_CALL : 0)
                     | (sibling.latestWins() ? LATEST_WINS : 0));
             if (sibling.expires()) {
                 position = Wire.varint(array, position, sibling.expirySeconds());
             }
             if (sibling.earlyMillis() != 0) {
                 position = Wire.varint(array, position, sibling.earlyMillis());
+            }
+            if (sibling.call() != Sibling.NO_CALL) {
+                position = Wire.fixed64(array, position, sibling.call());
             }
             position = Wire.varint(array, position, value.length);
             System.arraycopy(value, 0, array, position, value.length);
@@ -308,7 +316,8 @@ public final class VersionedObject {
             long hybridTime = reader.fixed64();
             int kind = reader.unsignedByte();
             boolean latestWins = (kind & LATEST_WINS) != 0;
-            kind &= ~LATEST_WINS;
+            boolean namesCall = (kind & NAMES_CALL) != 0;
+            kind &= ~(LATEST_WINS | NAMES_CALL);
             int expirySeconds = Sibling.NO_EXPIRY;
             int earlyMillis = 0;
             int bareKind = kind & ~(EXPIRES | ENDS_EARLY);
@@ -322,6 +331,10 @@ public final class VersionedObject {
             if (kind >= KINDS.length) {
                 throw reader.malformed("unknown kind " + kind);
             }
+            long call = namesCall ? reader.fixed64() : Sibling.NO_CALL;
+            if (namesCall && (call == Sibling.NO_CALL || latestWins || kind != Sibling.Content.VALUE.ordinal())) {
+                throw reader.malformed("a call that is 0, or not that of an item");
+            }
             int longest = kind == Sibling.Content.TOMBSTONE.ordinal() ? 0 : Integer.MAX_VALUE;
             int length = (int) reader.varintBetween(0, longest, "length of a value");
             siblings[i] = new Sibling(
@@ -331,7 +344,8 @@ public final class VersionedObject {
                     reader.bytes(length),
                     expirySeconds,
                     latestWins,
-                    earlyMillis);
+                    earlyMillis,
+                    call);
         }
         return siblings;
     }

@@ -7,10 +7,8 @@ public enum CallKind {
     CONDITIONAL,
     /** Any other linearizable write. Another owner can only confirm it. */
     LINEARIZABLE,
-    /** A write of the type latest. Each attempt has a window of time, so none can replace the caller's next write (rules.md T5). */
+    /** A write of the types latest and set. Each attempt has a window of time, so none can undo the caller's next write (rules.md T5, N9). */
     WINDOWED,
-    /** A write of the type set. A second copy is harmless, unless it comes after the caller's next write. */
-    OVERWRITING,
     /** A write of the types siblings and counter. Only the process that got the first attempt recognises a second one. */
     BOUND_TO_BOOT
 }

@@ -7,12 +7,11 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Mutation;
-import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.workload.ExpectedItems.Change;
 import dev.quorate.simulation.world.SimRandom;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -30,11 +29,7 @@ final class MergingSession {
     private final SortedSet<Long> acknowledged = new TreeSet<>();
     private final SortedSet<Long> unknown = new TreeSet<>();
     private final SortedSet<Long> deletes = new TreeSet<>();
-    // Items of a set whose adds have left no attempt behind, those that a removal has named, and those that it has
-    // surely removed.
-    private final SortedSet<Long> removable = new TreeSet<>();
-    private final SortedSet<Long> named = new TreeSet<>();
-    private final SortedSet<Long> removed = new TreeSet<>();
+    private final ExpectedItems items = new ExpectedItems();
     private final boolean removes;
     private Bytes context = Bytes.EMPTY;
     private long writes;
@@ -65,51 +60,40 @@ final class MergingSession {
         // The next write of a latest value may come from a client that knows nothing of this one.
         Bytes seen = bucket.type() == BucketType.LATEST && number % 3 != 0 ? Bytes.EMPTY : context;
         CallKind kind = switch (bucket.type()) {
-            case LATEST -> CallKind.WINDOWED;
-            case SET -> CallKind.OVERWRITING;
+            case LATEST, SET -> CallKind.WINDOWED;
             default -> CallKind.BOUND_TO_BOOT;
         };
-        if (removes && kind == CallKind.WINDOWED && number % 4 == 0) {
+        if (removes && bucket.type() == BucketType.LATEST && number % 4 == 0) {
             deletes.add(number);
         }
-        List<Long> leaving = List.copyOf(removable);
-        named.addAll(leaving);
-        removable.clear();
+        Change change = removes ? Change.swap(number) : new Change(number, List.of());
         client.call(
                 key,
                 kind,
                 (router, attempt, window, timeout) ->
-                        router.write(message(number, leaving, seen, attempt).within(window), timeout),
+                        router.write(message(number, change, seen, attempt).within(window), timeout),
                 call -> {
                     busy = false;
                     ClientAnswer answer = call.answer();
                     if (answer != null) {
                         acknowledged.add(number);
+                        items.acknowledged(change);
                         context = answer.contextToken();
                     } else if (call.outcome() == null) {
                         unknown.add(number);
-                    }
-                    if (answer != null && answer.report().overwrite() != Overwrite.UNKNOWN) {
-                        removed.addAll(leaving);
-                    }
-                    if (answer != null
-                            && removes
-                            && kind == CallKind.OVERWRITING
-                            && number % 2 == 0
-                            && !call.mayStraggle()) {
-                        removable.add(number);
+                        items.unknown(change);
                     }
                 });
     }
 
-    private ClientWrite message(long number, List<Long> leaving, Bytes seen, int attempt) {
+    private ClientWrite message(long number, Change change, Bytes seen, int attempt) {
         Bytes text = Bytes.utf8(Long.toString(number));
         Mutation mutation = switch (bucket.type()) {
             case COUNTER -> new Mutation.Increment(1);
             case SET ->
                 new Mutation.SetUpdate(
-                        List.of(text),
-                        leaving.stream()
+                        List.of(Bytes.utf8(Long.toString(change.added()))),
+                        change.removed().stream()
                                 .map(item -> Bytes.utf8(item.toString()))
                                 .toList());
             default -> null;
@@ -152,20 +136,22 @@ final class MergingSession {
             long extra = (shown.isEmpty() ? 0 : shown.get(0)) - acknowledged.size();
             require(extra >= 0 && extra <= unknown.size(), "I31", shown);
         } else if (bucket.type() == BucketType.SET) {
-            boolean complete = acknowledged.stream().allMatch(item -> shown.contains(item) || named.contains(item));
-            require(written && complete && Collections.disjoint(shown, removed), "I32", shown);
+            require(items.allow(shown), "I32", shown);
         } else if (bucket.type() == BucketType.LATEST) {
             require(written && shown.size() <= 1 && showsLastWrite(shown), "I30", shown);
         } else {
-            require(written && showsLastWrite(shown), "I5", shown);
+            require(written && showsLastWrite(shown) && shown.stream().allMatch(this::mayBeLast), "I5", shown);
         }
     }
 
     /** Only a write whose caller was told that its outcome is unknown may show in the place of the last acknowledged one. */
     private boolean showsLastWrite(List<Long> shown) {
         return acknowledged.isEmpty()
-                || (shown.isEmpty() ? deletes : shown)
-                        .stream().anyMatch(number -> number.equals(acknowledged.last()) || unknown.contains(number));
+                || (shown.isEmpty() ? deletes : shown).stream().anyMatch(this::mayBeLast);
+    }
+
+    private boolean mayBeLast(long number) {
+        return unknown.contains(number) || number == acknowledged.last();
     }
 
     private void require(boolean holds, String invariant, List<Long> shown) {

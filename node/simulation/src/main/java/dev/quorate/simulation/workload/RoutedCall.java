@@ -27,7 +27,7 @@ final class RoutedCall {
 
     static final long TIMEOUT_NANOS = 2_000 * MILLI;
 
-    /** An overwriting write, or the hedge of another call, goes to another owner after so long at a late one. */
+    /** A write with windows, or the hedge of another call, goes to another owner after so long at a late one. */
     private static final long PATIENCE_NANOS = 500 * MILLI;
 
     private static final long BACKOFF_NANOS = 50 * MILLI;
@@ -122,11 +122,6 @@ final class RoutedCall {
         return answer != null || unknown == null && refusal.kind() == Failure.Kind.PRECONDITION_FAILED;
     }
 
-    /** Whether a change of a set may be applied after the end of its call. One that is answered quickly and without a failure must leave no attempt behind. */
-    boolean mayStraggle() {
-        return unknown != null || endNanos - startNanos >= PATIENCE_NANOS && attemptsInDoubt() > 1;
-    }
-
     private int attemptsInDoubt() {
         return (int) attempts.stream().filter(attempt -> !attempt.refused).count();
     }
@@ -154,8 +149,7 @@ final class RoutedCall {
     void look() {
         for (Attempt waiting : attempts.stream().filter(attempt -> attempt.open).toList()) {
             client.watchOf(waiting.node).awaitedSince(waiting.sentNanos);
-            boolean overdue = (kind == CallKind.OVERWRITING || kind == CallKind.WINDOWED)
-                    && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
+            boolean overdue = kind == CallKind.WINDOWED && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
             if (!hedged && !concluded && leftNanos() > 0 && (overdue || mayHedge())) {
                 hedgeIfWorthIt(waiting.node);
             } else if (isStuckHedge(waiting) && isWorthLeaving(waiting.node)) {

@@ -9,6 +9,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.ObjectDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -149,6 +150,36 @@ class MergingLawTest {
                 type == BucketType.LATEST);
         return type == BucketType.LATEST
                 ? rules.putLatest(held, KEY, written, now)
-                : rules.updateSet(held, KEY, List.of(written), value::equals, now, now);
+                : updateSet(held, written, value, now, random);
+    }
+
+    /** The writes are attempts of three calls, and a third of them voids the earlier ones. */
+    private StoredRecord updateSet(StoredRecord held, Sibling written, Bytes item, int now, Random random) {
+        long call = 1 + random.nextInt(3);
+        long time = 1 + written.dot().sequence();
+        Sibling named =
+                written.isValue() ? Sibling.item(written.dot(), time, item, written.expirySeconds(), call) : written;
+        StoredRecord record = rules.updateSet(held, KEY, List.of(named), item::equals, now, now);
+        return random.nextInt(3) == 0 ? rules.merge(record, KEY, RepetitionMarks.of(call, time - 1, now)) : record;
+    }
+
+    @Test
+    void replicasKeepTheSameLatestMarksInAnyOrderOfMerges() {
+        Seeds.forEachSeed(20, seed -> {
+            Random random = new Random(seed);
+            List<VersionedObject> marks = new ArrayList<>();
+            for (int call = 1; call <= RepetitionMarks.KEPT + 50; call++) {
+                marks.add(RepetitionMarks.of(call, 1 + random.nextInt(100), NOW));
+            }
+            marks.add(RepetitionMarks.of(1, 1000, NOW));
+            VersionedObject all = marks.stream().reduce(rules::merge).orElseThrow();
+            Collections.shuffle(marks, random);
+
+            assertThat(marks.stream().reduce(rules::merge)).contains(all);
+            assertThat(RepetitionMarks.count(all.context())).isEqualTo(RepetitionMarks.KEPT);
+            assertThat(RepetitionMarks.lastVoidTime(all.context(), 1)).isEqualTo(1000);
+            assertThat(marks)
+                    .allSatisfy(mark -> assertThat(rules.merge(all, mark)).isSameAs(all));
+        });
     }
 }

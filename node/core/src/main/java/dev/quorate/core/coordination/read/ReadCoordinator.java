@@ -107,6 +107,11 @@ public final class ReadCoordinator {
         new ReadAttempt(this, command, hash, timeout, false, done).begin(true);
     }
 
+    /** Whether a read with this deadline may have failed only because this node has stood still, or is cut off. Another node could then succeed. */
+    public boolean mayBeAtFault(long deadlineNanos) {
+        return local.node().clock().nanos() >= deadlineNanos || ranking.limps();
+    }
+
     /** These owners in the order in which a read asks them, without the unreachable ones. */
     public List<NodeId> reachableInOrder(Key key, List<NodeId> owners) {
         return ReadTargets.reachableInOrder(view, key, owners);

@@ -245,7 +245,8 @@ public final class ClientGate {
     }
 
     private static @Nullable AttemptWindow window(ClientWrite write, Bucket bucket) throws RefusedException {
-        AttemptWindow window = bucket.type() == BucketType.LATEST ? write.window() : null;
+        AttemptWindow window =
+                bucket.type() == BucketType.LATEST || bucket.type() == BucketType.SET ? write.window() : null;
         if (window != null && !window.isValid()) {
             throw invalid(
                     "window",

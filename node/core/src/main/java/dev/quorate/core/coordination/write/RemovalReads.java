@@ -5,9 +5,11 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Overwrite;
+import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
@@ -29,6 +31,7 @@ final class RemovalReads {
     private final LocalReplica local;
     private final ReadCoordinator reads;
     private final Metrics.Counter unconfirmed;
+    private final Metrics.Counter refused;
 
     RemovalReads(LocalReplica local, ReadCoordinator reads) {
         this.local = local;
@@ -36,10 +39,17 @@ final class RemovalReads {
         Metrics metrics = local.node().metrics();
         this.unconfirmed = metrics.counter(
                 "removals_unconfirmed_total", "Removals in sets and counters that read fewer than R owners");
+        this.refused = metrics.counter(
+                "removals_refused_total", "Removals in sets and counters refused: the owners could not be read");
     }
 
-    /** Reads R of these owners, or all that are reachable. The write goes on whatever they answer (rules.md N3). */
-    void observe(WriteCommand command, KeyHash hash, List<NodeId> owners, Duration timeout, Consumer<Observed> then) {
+    /** Reads R of these owners, or all that are reachable. Only a sloppy write goes on without them, unless the fault may be this node's (rules.md N3). */
+    void observe(
+            WriteCommand command,
+            KeyHash hash,
+            List<NodeId> owners,
+            Duration timeout,
+            Consumer<Result<Observed>> then) {
         Bucket bucket = local.keyspace().bucketOf(command.key());
         int majority = owners.size() / 2 + 1;
         int wanted = bucket == null || command.localQuorum() ? majority : bucket.r();
@@ -48,14 +58,29 @@ final class RemovalReads {
                 Math.min(wanted, owners.stream().filter(local.node()::reachable).count()));
         GetCommand get = new GetCommand(
                 command.key(), r, 0, Mode.STRICT, command.localQuorum(), 0, r < wanted ? null : Consistency.DEFAULT);
+        long deadlineNanos = local.node().clock().nanos() + timeout.toNanos();
         reads.readForRewrite(get, hash, timeout, result -> {
             GetAnswer read = result.match(answer -> answer, failure -> null);
+            boolean tooFew = read == null || r < Math.min(wanted, majority);
+            boolean strict = command.mode() == Mode.STRICT && command.w() >= majority;
+            if (tooFew && (strict || reads.mayBeAtFault(deadlineNanos))) {
+                refused.increment();
+                then.accept(Result.failed(unread(owners)));
+                return;
+            }
             if (read == null || r < wanted) {
                 unconfirmed.increment();
             }
             boolean complete = read != null && r >= majority && command.w() >= majority;
-            then.accept(new Observed(
-                    read == null ? null : read.object(), complete ? Overwrite.AT_ONCE : Overwrite.UNKNOWN));
+            then.accept(Result.of(new Observed(
+                    read == null ? null : read.object(), complete ? Overwrite.AT_ONCE : Overwrite.UNKNOWN)));
         });
+    }
+
+    private Failure unread(List<NodeId> owners) {
+        return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
+                .with("node", local.node().self())
+                .with("cause", "the owners could not be read, so the write might leave what it should remove")
+                .with("replicas", owners);
     }
 }

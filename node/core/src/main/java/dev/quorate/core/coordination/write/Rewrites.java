@@ -14,7 +14,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes a plain write replace the earlier writes that its coordinator had missed. If the write reached W without being
  * alone on a majority of the owners, this class reads a majority and, if that holds another sibling, writes once more
- * with a new dot that supersedes it (rules.md O3 to O5). Confined to the event loop.
+ * with a new dot that supersedes it (rules.md O3 to O7). Confined to the event loop.
  */
 final class Rewrites {
     /**
@@ -33,6 +32,7 @@ final class Rewrites {
      *
      * @param command with the expiry that the value got
      * @param asOf the ring under which the write began, and so before anything was read for it
+     * @param mayRewrite false for the retry of a delete, which only finds out whether a value remains
      */
     record FirstCopy(
             WriteCommand command,
@@ -41,7 +41,8 @@ final class Rewrites {
             long asOf,
             long deadlineNanos,
             RequestLedger.@Nullable KnownWrite entry,
-            WriteAnswer answer) {}
+            WriteAnswer answer,
+            boolean mayRewrite) {}
 
     private final WriteCoordinator coordinator;
     private final LocalReplica local;
@@ -49,6 +50,7 @@ final class Rewrites {
     private final Metrics.Counter read;
     private final Metrics.Counter rewritten;
     private final Metrics.Counter unconfirmed;
+    private final Metrics.Counter deletesFailed;
 
     Rewrites(WriteCoordinator coordinator, LocalReplica local, ReadCoordinator reads) {
         this.coordinator = coordinator;
@@ -60,6 +62,8 @@ final class Rewrites {
         this.unconfirmed = metrics.counter(
                 "plain_writes_unconfirmed_total",
                 "Plain writes that may have left an older value: read or rewrite impossible");
+        this.deletesFailed = metrics.counter(
+                "plain_deletes_failed_total", "Plain deletes with an unknown outcome: a value may remain");
     }
 
     /** {@code done} is called exactly once, at the latest at the write's deadline. */
@@ -70,13 +74,18 @@ final class Rewrites {
         int majority = owners(first).size() / 2 + 1;
         GetCommand get =
                 new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0, Consistency.QUORUM);
-        reads.readForRewrite(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
+        Duration timeout = timeLeft(first).dividedBy(2);
+        long readDeadlineNanos = local.node().clock().nanos() + timeout.toNanos();
+        reads.readForRewrite(get, first.hash(), timeout, result -> {
             if (result instanceof Result.Failed<GetAnswer>) {
-                done.accept(unfinished(first, 0));
+                done.accept(unfinished(
+                        first, 0, first.answer().report().strict() && reads.mayBeAtFault(readDeadlineNanos)));
             } else if (result instanceof Result.Answered<GetAnswer> answered) {
                 VersionedObject found = answered.answer().object();
-                if (found != null && needsRewrite(found, first.dot())) {
-                    rewrite(first, local.versions().readContext(found), done);
+                if (!first.mayRewrite()) {
+                    done.accept(found != null && hasValue(found) ? incompleteDelete() : Result.of(first.answer()));
+                } else if (found != null && needsRewrite(found, first.dot())) {
+                    rewrite(first, found, done);
                 } else {
                     done.accept(Result.of(first.answer().with(Overwrite.AT_ONCE)));
                 }
@@ -84,11 +93,11 @@ final class Rewrites {
         });
     }
 
-    private void rewrite(FirstCopy first, CausalContext found, Consumer<Result<WriteAnswer>> done) {
+    private void rewrite(FirstCopy first, VersionedObject found, Consumer<Result<WriteAnswer>> done) {
         if (!owners(first).contains(local.node().self())
                 || local.recovering().isUnfenced(local.ownership().slot(first.hash()))) {
             // The slot has moved meanwhile, or this node is a fallback. Its copy would not count as an owner's.
-            done.accept(unfinished(first, 0));
+            done.accept(unfinished(first, 0, hasValue(found)));
             return;
         }
         WriteCommand command = coordinator.underPresentRow(first.command(), first.hash());
@@ -96,13 +105,13 @@ final class Rewrites {
                 new WriteAttempt(coordinator, command, first.hash(), timeLeft(first), first.entry(), result -> {
                     if (result instanceof Result.Failed<WriteAnswer> failed
                             && failed.failure().kind().nothingWritten()) {
-                        done.accept(unfinished(first, failed.failure().neededMillis()));
+                        done.accept(unfinished(first, failed.failure().neededMillis(), hasValue(found)));
                     } else {
                         rewritten.increment();
                         done.accept(result);
                     }
                 });
-        second.rewrite(found.union(first.answer().context()), first.asOf());
+        second.rewrite(local.versions().readContext(found).union(first.answer().context()), first.asOf());
     }
 
     /**
@@ -124,16 +133,33 @@ final class Rewrites {
      * with windows can safely repeat it, so it gets no success, unless the write is sloppy and has not missed its window (rules.md T5).
      *
      * @param neededMillis 0 unless the second write has missed the window
+     * @param valueRemains whether the owners hold a value, or only a fault of this node has kept it from finding out
      */
-    private Result<WriteAnswer> unfinished(FirstCopy first, long neededMillis) {
+    private Result<WriteAnswer> unfinished(FirstCopy first, long neededMillis, boolean valueRemains) {
         if (neededMillis == 0
                 && (first.command().window() == null || first.command().mode() == Mode.SLOPPY)) {
-            return withoutRewrite(first);
+            return first.command().isDelete() && valueRemains ? incompleteDelete() : withoutRewrite(first);
         }
         Failure unknown = Failure.of(Failure.Kind.QUORUM_NOT_MET)
                 .with("node", local.node().self())
                 .with("cause", "the owners may hold a later value, which this attempt could not replace");
         return Result.failed(neededMillis == 0 ? unknown : unknown.with(Failure.NEEDED_MILLIS, neededMillis));
+    }
+
+    private boolean hasValue(VersionedObject found) {
+        return found.endSeconds() > local.nowSeconds();
+    }
+
+    /**
+     * A put that leaves an older value shows as a conflict, but a delete would seem to be lost. No retry can mend that, so the failure is one that no SDK
+     * repeats (rules.md O7).
+     */
+    private Result<WriteAnswer> incompleteDelete() {
+        deletesFailed.increment();
+        return WriteAttempt.unknown(
+                local.node().self(),
+                Failure.Kind.OUTCOME_UNKNOWN,
+                "the owners may still hold a value that this attempt could not remove");
     }
 
     private List<NodeId> owners(FirstCopy first) {

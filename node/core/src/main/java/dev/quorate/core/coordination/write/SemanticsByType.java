@@ -17,12 +17,13 @@ final class SemanticsByType {
 
     SemanticsByType(
             LocalReplica local, DotMint mint, AnswerSize sizes, WriteCondition conditions, SizeRefusals refusals) {
+        WindowCheck windows = new WindowCheck(local.node());
         for (BucketType type : BucketType.values()) {
             WriteSemantics semantics = switch (type) {
                 case SIBLINGS -> new SiblingWrites(local, mint, sizes, conditions, refusals);
-                case LATEST -> new LatestWrites(local, mint);
+                case LATEST -> new LatestWrites(local, mint, windows);
                 case COUNTER -> new CounterWrites(local, mint);
-                case SET -> new SetWrites(local, mint);
+                case SET -> new SetWrites(local, mint, windows);
                 // The owners vote on these writes, so they go to RegisterCoordinator.
                 case LINEARIZABLE -> null;
             };

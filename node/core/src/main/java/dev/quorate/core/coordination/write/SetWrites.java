@@ -2,12 +2,18 @@ package dev.quorate.core.coordination.write;
 
 import dev.quorate.core.coordination.quorum.AnswerSize;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.operation.AttemptWindow;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.RepetitionMarks;
 import dev.quorate.core.version.SetRules;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
@@ -28,14 +34,19 @@ final class SetWrites implements WriteSemantics {
     private final LocalReplica local;
     private final VersionRules versions;
     private final DotMint mint;
+    private final WindowCheck windows;
     private final Metrics.Counter setsFull;
+    private final Metrics.Counter marksDisplaced;
 
-    SetWrites(LocalReplica local, DotMint mint) {
+    SetWrites(LocalReplica local, DotMint mint, WindowCheck windows) {
         this.local = local;
         this.versions = local.versions();
         this.mint = mint;
+        this.windows = windows;
         Metrics metrics = local.node().metrics();
         this.setsFull = metrics.counter("set_adds_refused_total", "Adds refused: the set is full");
+        this.marksDisplaced = metrics.counter(
+                "set_marks_displaced_total", "Repeated writes that made a set forget an earlier repetition");
     }
 
     @Override
@@ -63,13 +74,22 @@ final class SetWrites implements WriteSemantics {
     @Override
     public void build(
             WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
-        long time = local.hybridClock().next();
+        AttemptWindow window = command.window();
+        long call = callOf(command);
+        CausalContext known = held == null ? CausalContext.EMPTY : held.object().context();
+        // Whatever this node's clock says, an attempt is late once the set shows its repetition.
+        long neededTime = Math.max(local.hybridClock().next(), RepetitionMarks.lastVoidTime(known, call) + 1);
+        Failure outside = windows.objectionTo(window, neededTime);
+        if (outside != null) {
+            outcome.refused(outside);
+            return;
+        }
+        long time = WindowCheck.timeIn(window, neededTime);
         List<Sibling> written = new ArrayList<>();
         Predicate<Bytes> superseded = item -> true;
         if (command.mutation() instanceof Mutation.SetUpdate update) {
             update.expiriesWithin(expirySeconds)
-                    .forEach((item, end) ->
-                            written.add(new Sibling(mint.mint(), time, Sibling.Content.VALUE, item, end)));
+                    .forEach((item, end) -> written.add(Sibling.item(mint.mint(), time, item, end, call)));
             Set<Bytes> named = new TreeSet<>(update.add());
             named.addAll(update.remove());
             superseded = named::contains;
@@ -91,7 +111,29 @@ final class SetWrites implements WriteSemantics {
                     + ". Nothing was written: remove items, or spread them over several keys"));
             return;
         }
+        if (window != null && window.afterMillis() != 0 && call != Sibling.NO_CALL) {
+            record = voidEarlierAttempts(record, call, window);
+        }
         outcome.built(record, written.get(written.size() - 1).dot(), CausalContext.EMPTY);
+    }
+
+    /** Only attempts with windows can be told apart by their times. */
+    private long callOf(WriteCommand command) {
+        if (command.window() == null
+                || command.requestId().isEmpty()
+                || !local.node().ring().state().allows(Feature.REPETITION_MARKS)) {
+            return Sibling.NO_CALL;
+        }
+        return local.keyspace().plainHash(new Key(0, command.requestId())).low() | 1;
+    }
+
+    /** An earlier attempt may have added its items on a node that has not sent them yet. No later removal would see those (rules.md N9). */
+    private StoredRecord voidEarlierAttempts(StoredRecord record, long call, AttemptWindow window) {
+        if (RepetitionMarks.count(record.object().context()) >= RepetitionMarks.KEPT) {
+            marksDisplaced.increment();
+        }
+        long lastVoidTime = HybridClock.ofMillis(window.afterMillis() + 1) - 1;
+        return versions.merge(record, record.key(), RepetitionMarks.of(call, lastVoidTime, local.nowSeconds()));
     }
 
     /** Null unless the write makes the set grow beyond a limit. A merge may have exceeded it already. */

@@ -77,6 +77,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private @Nullable StoredRecord replaced;
     private long number;
     private long numberExpiryMillis;
+    private boolean replicatesAgain;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
@@ -164,10 +165,14 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 hash,
                 command.localQuorum() ? coordinator.datacenter.near(readable) : readable,
                 node.timeUntil(deadlineNanos).dividedBy(2),
-                read -> {
-                    observed = read;
-                    overwrite = read.overwrite();
-                    write(false);
+                result -> {
+                    if (result instanceof Result.Answered<RemovalReads.Observed> read) {
+                        observed = read.answer();
+                        overwrite = observed.overwrite();
+                        write(false);
+                    } else if (result instanceof Result.Failed<RemovalReads.Observed> unread) {
+                        refused(unread.failure());
+                    }
                 });
     }
 
@@ -180,8 +185,13 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private @Nullable ContestTally plainTally() {
         int counting = countingOwners().size();
         int majority = ownersForAlone(counting);
-        boolean judged = command.w() >= majority && semantics.mayRewrite(command) && ring.allows(Feature.CONDITIONS);
+        boolean judged =
+                command.w() >= majority && (command.isDelete() || mayRewrite()) && ring.allows(Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
+    }
+
+    private boolean mayRewrite() {
+        return !replicatesAgain && semantics.mayRewrite(command);
     }
 
     /**
@@ -221,6 +231,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     void replicateAgain(RequestLedger.KnownWrite known) {
         ownDot = known.dot();
         overwrite = known.overwrite();
+        replicatesAgain = true;
+        if (plain) {
+            tally = plainTally();
+        }
         boolean accepted = local.records().update(key, hash, lookup -> {
             if (finished) {
                 return;
@@ -504,7 +518,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         }
         Contest contest = tally == null ? Contest.UNKNOWN : tally.outcome();
         Report report = plain
-                ? fanOut.report(command.w(), Contest.UNKNOWN, contest == Contest.ALONE ? Overwrite.AT_ONCE : overwrite)
+                ? fanOut.report(
+                        command.w(),
+                        Contest.UNKNOWN,
+                        contest == Contest.ALONE && mayRewrite() ? Overwrite.AT_ONCE : overwrite)
                 : fanOut.report(command.w(), contest, overwrite);
         WriteAnswer answer = new WriteAnswer(
                 context,
@@ -517,7 +534,14 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             end();
             coordinator.rewrites.complete(
                     new Rewrites.FirstCopy(
-                            command.withExpiry(expirySeconds), hash, dot, asOf, deadlineNanos, entry, answer),
+                            command.withExpiry(expirySeconds),
+                            hash,
+                            dot,
+                            asOf,
+                            deadlineNanos,
+                            entry,
+                            answer,
+                            mayRewrite()),
                     done);
         } else {
             finish(Result.of(answer));
