@@ -16,6 +16,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RepetitionMarks;
+import dev.quorate.core.version.SetRules;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -174,6 +175,23 @@ class LateSetWritesTest {
                         .contextToken()
                         .length())
                 .isLessThanOrEqualTo(contextBytes + 1);
+    }
+
+    @Test
+    void marksDoNotMakeASetForgetARemoval() {
+        world.add(world.a, "pen");
+        world.without(world.a, () -> {
+            world.remove(world.b, "pen");
+            pass(600);
+            for (int call = 0; call < RepetitionMarks.KEPT; call++) {
+                world.wrote(world.b, attempt("call" + call, 2, ADD));
+            }
+            world.skip(SetRules.REMEMBERED.plusDays(1));
+            world.add(world.b, "book");
+        });
+
+        assertThat(storedAt(world.b).context().covers(storedAt(world.a).dots().get(0)))
+                .isTrue();
     }
 
     @Test

@@ -67,13 +67,15 @@ public final class SetRules {
     }
 
     private CausalContext pruned(CausalContext context, List<Sibling> siblings, int nowSeconds) {
-        int excess = context.entryCount() - VersionRules.CONTEXT_ENTRIES_KEPT;
+        // The marks come last, and have a bound of their own.
+        int intervals = context.entryCount() - RepetitionMarks.count(context);
+        int excess = intervals - VersionRules.CONTEXT_ENTRIES_KEPT;
         if (excess <= 0) {
             return context;
         }
         BitSet living = new BitSet();
         siblings.forEach(sibling -> living.set(context.entryCovering(sibling.dot())));
-        List<Integer> oldest = IntStream.range(0, context.entryCount())
+        List<Integer> oldest = IntStream.range(0, intervals)
                 .filter(entry -> !living.get(entry) && mayPrune(nowSeconds - context.secondsOf(entry)))
                 .boxed()
                 .sorted(Comparator.comparingInt(context::secondsOf))
