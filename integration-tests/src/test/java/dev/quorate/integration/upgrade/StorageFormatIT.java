@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import dev.quorate.integration.Quick;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -14,6 +15,8 @@ import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -22,6 +25,7 @@ import dev.quorate.sdk.ScanOptions;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.testing.Patience;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -211,6 +215,33 @@ final class StorageFormatIT {
         assertThat(kvctl("query", "club\037", "--bucket", "logs", "-o", "json"))
                 .containsSubsequence(
                         "\"value\":\"first\"", "\"value\":\"second\"", "\"expires\":\"2036-06-01T00:00:00.250Z\"");
+    }
+
+    /** Commit b5d43e2d wrote one node. The call {@code first} added the book, and a repetition the lamp. */
+    @Test
+    void keepsTheCallsAndMarksOfFormat9() throws Exception {
+        open("9", 1);
+
+        assertThat(kvctl("set", "members", "alice", "--bucket", "carts")).isEqualTo("book\nlamp\n");
+        assertThat(kvctl("key", "inspect", "alice", "--bucket", "carts")).contains("2147483647.c38b9f31490666f9:[1-");
+
+        long nowMillis = System.currentTimeMillis();
+        UpdateSetRequest.Builder repetition = UpdateSetRequest.newBuilder()
+                .setBucket("carts")
+                .setKey(ByteString.copyFromUtf8("alice"))
+                .addAdd(ByteString.copyFromUtf8("pen"));
+        repetition
+                .getOptionsBuilder()
+                .setRequestId(ByteString.copyFromUtf8("first"))
+                .getWindowBuilder()
+                .setAfterMillis(nowMillis)
+                .setUntilMillis(nowMillis + Duration.ofHours(1).toMillis());
+        await().ignoreException(StatusRuntimeException.class)
+                .until(() -> cluster.node(1)
+                        .askClientPort(channel ->
+                                KvServiceGrpc.newBlockingStub(channel).updateSet(repetition.build()))
+                        .hasReport());
+        assertThat(kvctl("set", "members", "alice", "--bucket", "carts")).isEqualTo("lamp\npen\n");
     }
 
     static void unpack(String format, Path into) throws IOException, InterruptedException {
