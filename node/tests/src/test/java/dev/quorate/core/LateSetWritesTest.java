@@ -102,6 +102,16 @@ class LateSetWritesTest {
     }
 
     @Test
+    void aRequestIdThatIsUsedAgainVoidsNoItemOfItsFirstUse() {
+        world.wrote(world.a, attempt("add", 1, new Mutation.SetUpdate(List.of(Bytes.utf8("pen")), List.of())));
+        pass(600);
+
+        world.wrote(world.b, attempt("add", 2, ADD));
+
+        assertThat(world.values()).containsExactly("book", "pen");
+    }
+
+    @Test
     void theSameItemOfAnotherCallStillWinsOverAConcurrentRemoval() {
         storeOnlyAt(world.a, attempt("other", 1, ADD));
         pass(600);

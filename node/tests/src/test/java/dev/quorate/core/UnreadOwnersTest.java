@@ -34,6 +34,7 @@ class UnreadOwnersTest {
     }
 
     private static Failure.Kind failureOf(CompletableFuture<Result<ClientAnswer>> delete) {
+        assertThat(delete).isDone();
         Failure.Kind kind = delete.join().match(answer -> null, Failure::kind);
         assertThat(kind).as("the failure of the delete").isNotNull();
         return kind;
@@ -71,6 +72,29 @@ class UnreadOwnersTest {
         world.cluster.node(world.c).disconnect();
 
         ClientCalls.answer(deleteAtB());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SIBLINGS", "SET", "COUNTER"})
+    void soDoesOneOnTheSmallerSideOfALastingPartition(BucketType type) {
+        world = type == BucketType.SIBLINGS ? world : new MergingWorld(type);
+        world.cluster.isolate(world.b.number(), world.d.number());
+        world.cluster.pass(Duration.ofSeconds(10));
+
+        ClientCalls.answer(deleteAtB());
+    }
+
+    @Test
+    void aRetryThatHasKeptAValueFailsAlsoIfTheOtherOwnersAnswerFirst() {
+        world.put("old", null);
+        world.cluster.node(world.b).storage.holdSyncs();
+
+        var retry = ClientCalls.write(world.cluster, world.b, ClientCalls.identified("k", null, "lost", 2));
+        world.cluster.pass(Duration.ofMillis(300));
+        world.cluster.node(world.b).storage.sync();
+        world.cluster.deliver();
+
+        assertThat(failureOf(retry)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -128,6 +152,15 @@ class UnreadOwnersTest {
         assertThatThrownBy(() -> Planted.during(
                         "N3_A_REMOVAL_GOES_ON_AFTER_A_TIMEOUT",
                         () -> aRemovalWhoseReadTimesOutIsRefused(BucketType.SET)))
+                .hasMessageContaining("the failure of the delete");
+    }
+
+    @Test
+    @WithMistakes
+    void aRetryThatOnlyTheOwnersJudgeIsCaught() {
+        assertThatThrownBy(() -> Planted.during(
+                        "O7_THE_OWNERS_ALONE_JUDGE_A_RETRY",
+                        this::aRetryThatHasKeptAValueFailsAlsoIfTheOtherOwnersAnswerFirst))
                 .hasMessageContaining("the failure of the delete");
     }
 

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * | with flag 2: varint hints { varint node, u64 hybrid time }
  * | with flag 4: varint second of the last change
  * | object: varint intervals { varint cluster, node, boot, first, last - first, seconds }
- *           varint siblings  { varint interval, varint sequence, u64 hybrid time, u8 kind, varint length, value }
+ *           varint siblings  { varint interval, varint sequence, u64 hybrid time, u8 kind, what its flags announce, varint length, value }
  * </pre>
  *
  * <p>LMDB has no checksums, so this one is checked at every read. Has no state: any thread may use it.

@@ -11,7 +11,7 @@ import dev.quorate.core.model.Check;
  * @param expirySeconds since 2020; from then on the value is not shown. {@link #NO_EXPIRY} for none. A touch raises it, so copies of one write may differ in it
  * @param latestWins whether a merge keeps only the sibling with the highest time, as in a bucket of the type latest
  * @param earlyMillis 0 to 999: a linearizable value ends so long before {@code expirySeconds}. Collection and reminders go by the whole second
- * @param call for an item of a set, a hash of the request id that added it, so that {@link RepetitionMarks} can void it; else {@link #NO_CALL}
+ * @param call for an item of a set, a hash of the request that added it, so that {@link RepetitionMarks} can void it; else {@link #NO_CALL}
  */
 public record Sibling(
         Dot dot,

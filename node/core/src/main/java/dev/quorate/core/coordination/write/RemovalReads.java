@@ -40,10 +40,10 @@ final class RemovalReads {
         this.unconfirmed = metrics.counter(
                 "removals_unconfirmed_total", "Removals in sets and counters that read fewer than R owners");
         this.refused = metrics.counter(
-                "removals_refused_total", "Removals in sets and counters refused: the owners could not be read");
+                "removals_refused_total", "Writes of sets and counters refused: the owners could not be read");
     }
 
-    /** Reads R of these owners, or all that are reachable. Only a sloppy write goes on without them, unless the fault may be this node's (rules.md N3). */
+    /** Reads R of these owners, or all that are reachable. A failure says that the write must not go on without them (rules.md N3). */
     void observe(
             WriteCommand command,
             KeyHash hash,
@@ -61,9 +61,9 @@ final class RemovalReads {
         long deadlineNanos = local.node().clock().nanos() + timeout.toNanos();
         reads.readForRewrite(get, hash, timeout, result -> {
             GetAnswer read = result.match(answer -> answer, failure -> null);
-            boolean tooFew = read == null || r < Math.min(wanted, majority);
-            boolean strict = command.mode() == Mode.STRICT && command.w() >= majority;
-            if (tooFew && (strict || reads.mayBeAtFault(deadlineNanos))) {
+            boolean ownersAreAway = r < Math.min(wanted, majority);
+            boolean mustRead = command.mode() == Mode.STRICT || !ownersAreAway && reads.mayBeAtFault(deadlineNanos);
+            if ((read == null || ownersAreAway) && mustRead && command.w() >= majority) {
                 refused.increment();
                 then.accept(Result.failed(unread(owners)));
                 return;
@@ -80,7 +80,7 @@ final class RemovalReads {
     private Failure unread(List<NodeId> owners) {
         return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
                 .with("node", local.node().self())
-                .with("cause", "the owners could not be read, so the write might leave what it should remove")
+                .with("cause", "the write has to read the owners first, and too few have answered")
                 .with("replicas", owners);
     }
 }

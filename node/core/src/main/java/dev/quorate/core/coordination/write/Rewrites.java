@@ -130,15 +130,16 @@ final class Rewrites {
 
     /**
      * The result if the read fails or no second dot can be minted. A latest value may then have lost to an earlier write. A client
-     * with windows can safely repeat it, so it gets no success, unless the write is sloppy and has not missed its window (rules.md T5).
+     * with windows can safely repeat it, so it gets no success, unless it is a sloppy put that has not missed its window (rules.md T5).
      *
      * @param neededMillis 0 unless the second write has missed the window
      * @param valueRemains whether the owners hold a value, or only a fault of this node has kept it from finding out
      */
     private Result<WriteAnswer> unfinished(FirstCopy first, long neededMillis, boolean valueRemains) {
-        if (neededMillis == 0
-                && (first.command().window() == null || first.command().mode() == Mode.SLOPPY)) {
-            return first.command().isDelete() && valueRemains ? incompleteDelete() : withoutRewrite(first);
+        WriteCommand command = first.command();
+        boolean deleteFailed = command.isDelete() && valueRemains;
+        if (command.window() == null || neededMillis == 0 && command.mode() == Mode.SLOPPY && !deleteFailed) {
+            return deleteFailed ? incompleteDelete() : withoutRewrite(first);
         }
         Failure unknown = Failure.of(Failure.Kind.QUORUM_NOT_MET)
                 .with("node", local.node().self())

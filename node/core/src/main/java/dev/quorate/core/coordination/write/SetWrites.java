@@ -117,14 +117,23 @@ final class SetWrites implements WriteSemantics {
         outcome.built(record, written.get(written.size() - 1).dot(), CausalContext.EMPTY);
     }
 
-    /** Only attempts with windows can be told apart by their times. */
+    /**
+     * Only attempts with windows can be told apart by their times. The added items count too, since a client may use a request id again for another write,
+     * whose repetition must not void those of the first.
+     */
     private long callOf(WriteCommand command) {
         if (command.window() == null
                 || command.requestId().isEmpty()
                 || !local.node().ring().state().allows(Feature.REPETITION_MARKS)) {
             return Sibling.NO_CALL;
         }
-        return local.keyspace().plainHash(new Key(0, command.requestId())).low() | 1;
+        long call = local.keyspace().plainHash(new Key(0, command.requestId())).low();
+        if (command.mutation() instanceof Mutation.SetUpdate update) {
+            for (Bytes item : update.add()) {
+                call = 31 * call + local.keyspace().plainHash(new Key(0, item)).high();
+            }
+        }
+        return call == Sibling.NO_CALL ? 1 : call;
     }
 
     /** An earlier attempt may have added its items on a node that has not sent them yet. No later removal would see those (rules.md N9). */

@@ -78,6 +78,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private long number;
     private long numberExpiryMillis;
     private boolean replicatesAgain;
+    private boolean sentValue;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
@@ -438,6 +439,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private void replicate(
             StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
         VersionedObject object = record.object();
+        sentValue = !object.isDeleted();
         number = semantics.numberIn(record);
         numberExpiryMillis = semantics.numberExpiryMillis(command, record);
         if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
@@ -530,7 +532,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 0,
                 number,
                 numberExpiryMillis);
-        if (plain && tally != null && contest != Contest.ALONE) {
+        // The owners judge a write by all that it was sent with, and a retry may have kept a value (rules.md O7).
+        if (plain && tally != null && (contest != Contest.ALONE || !mayRewrite() && sentValue)) {
             end();
             coordinator.rewrites.complete(
                     new Rewrites.FirstCopy(
