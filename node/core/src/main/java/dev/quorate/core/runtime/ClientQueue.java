@@ -67,6 +67,11 @@ public final class ClientQueue {
         return turns.sockets.arrivalNanos();
     }
 
+    /** See {@link Standstill#unreadSinceNanos}. */
+    public long unreadSinceNanos() {
+        return turns.standstill.unreadSinceNanos();
+    }
+
     /** Call when the call has a next operation, and is not in the queue. If nothing else waits, its operations start before this returns. */
     public void add(WaitingCall call) {
         calls.add(call);
@@ -196,12 +201,24 @@ public final class ClientQueue {
             call.refuseNext();
             return true;
         }
+        if (mayBeGivenUp(call, timeout)) {
+            capacity.queueWaits.left(nowNanos, waitedNanos, true);
+            call.refuseNext();
+            return true;
+        }
         if (call.isHeldBack() || window.holdsBack()) {
             return false;
         }
         capacity.queueWaits.left(nowNanos, waitedNanos, false);
         call.startNext(allowed == null ? timeout : (timeout == null ? allowed : timeout).minusNanos(waitedNanos));
         return true;
+    }
+
+    /** A client that has named no timeout is still waiting. */
+    private boolean mayBeGivenUp(WaitingCall call, @Nullable Duration timeout) {
+        return timeout != null
+                && timeout.compareTo(Duration.ZERO) > 0
+                && turns.standstill.refusesWrite(call.writeUnreadSinceNanos(), timeout);
     }
 
     private boolean isTooLong(long waitedNanos, Duration timeout) {

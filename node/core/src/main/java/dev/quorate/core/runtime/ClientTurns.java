@@ -27,6 +27,7 @@ public final class ClientTurns {
     // For the queues.
     final Clock clock;
     final SocketWait sockets;
+    final Standstill standstill;
     final Duration defaultTimeout;
     final Consumer<RuntimeException> defects;
 
@@ -61,6 +62,7 @@ public final class ClientTurns {
         this.maxTimeout = maxTimeout;
         this.defects = defects;
         this.sockets = new SocketWait(clock, loop, this::tick);
+        this.standstill = new Standstill(clock, loop, metrics);
         metrics.gauge(
                 "load_share_served_percent",
                 "Operations started in the last second; the others had waited too long",
@@ -69,6 +71,11 @@ public final class ClientTurns {
                 "client_queue_wait_nanos",
                 "Average wait of operations for their start, in the last second",
                 () -> capacity.queueWaits.averageNanos(clock.nanos()));
+    }
+
+    /** That of this loop. */
+    public Standstill standstill() {
+        return standstill;
     }
 
     /** For a new connection. A queue without calls needs no closing. */

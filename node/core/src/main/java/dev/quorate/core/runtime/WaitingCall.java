@@ -22,6 +22,11 @@ public interface WaitingCall {
     /** See {@link ClientQueue#arrivalNanos}. */
     long arrivedNanos();
 
+    /** For a write, what {@link ClientQueue#unreadSinceNanos} was when it was read. Other operations do no harm if they begin late. */
+    default long writeUnreadSinceNanos() {
+        return Standstill.NONE;
+    }
+
     /** Counted from the arrival; null for the default. */
     @Nullable
     Duration timeout();

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.runtime.ClientTurns;
+import dev.quorate.core.runtime.Standstill;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.ServerContext;
@@ -59,6 +60,7 @@ final class GrpcListeners {
     private final ServerContext context;
     private final ClientConnections connections;
     private final Admission admission;
+    private final Standstill standstill;
     private final BiConsumer<Port, ServerBuilder<?>> guard;
     private final SharedPort clientPort;
     private final SharedPort peerPort;
@@ -87,6 +89,7 @@ final class GrpcListeners {
                 settings.replication().maxTimeout(),
                 defect -> context.defects().note("waiting call", defect),
                 context.metrics());
+        this.standstill = turns.standstill();
         this.connections = new ClientConnections(context.capacity(), turns, context.loop(), context.metrics());
         this.admission = new Admission(context.capacity(), connections, context.metrics());
     }
@@ -99,6 +102,10 @@ final class GrpcListeners {
     /** Of the listeners for clients and operators. */
     Admission admission() {
         return admission;
+    }
+
+    Standstill standstill() {
+        return standstill;
     }
 
     ClientConnections connections() {

@@ -71,7 +71,9 @@ final class LoopServer {
                 adapters,
                 addressBook,
                 network,
-                monitoring.before(context.loop(), core.router(index)::onPeerRequest));
+                monitoring
+                        .before(context.loop(), core.router(index)::onPeerRequest)
+                        .minding(listeners.standstill()));
         this.kv = new KvGrpcService(
                 operations,
                 context,
@@ -95,6 +97,7 @@ final class LoopServer {
     /** Call on the loop, once the ring of the disk is loaded. */
     void start() {
         hotKeys.start();
+        listeners.standstill().watch();
         UnaryRedirect redirect =
                 new UnaryRedirect(context.clock(), listeners.connections()::sendAwayUnaryClients, context.metrics());
         shard.monitor().onTick(() -> redirect.judged(limpsBesideFitPeer()));

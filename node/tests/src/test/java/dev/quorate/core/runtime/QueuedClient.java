@@ -28,6 +28,7 @@ final class QueuedClient {
     @Nullable
     Duration timeout;
 
+    boolean writes;
     int refused;
 
     /** Whether the operations that are read now wait for something besides their turn. */
@@ -98,6 +99,7 @@ final class QueuedClient {
         private final long sentNanos;
         private final long releasedBytes;
         private final long arrivedNanos = queue.arrivalNanos();
+        private final long writeUnreadSinceNanos = writes ? queue.unreadSinceNanos() : Standstill.NONE;
         private final @Nullable Duration ownTimeout = timeout;
         private final BooleanSupplier ownHold = heldBack;
         private boolean waiting = true;
@@ -125,6 +127,11 @@ final class QueuedClient {
         @Override
         public long arrivedNanos() {
             return arrivedNanos;
+        }
+
+        @Override
+        public long writeUnreadSinceNanos() {
+            return writeUnreadSinceNanos;
         }
 
         @Override

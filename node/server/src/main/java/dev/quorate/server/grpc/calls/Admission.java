@@ -4,6 +4,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.server.grpc.StatusMapping;
@@ -17,6 +18,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * time. Confined to the event loop.
  */
 public final class Admission implements ServerInterceptor {
-    private static final com.google.rpc.Status NO_TIME_STATUS = StatusMapping.of(
-            Failure.of(Failure.Kind.OVERLOADED).with("cause", "more requests arrive than the node has time for"));
+    private static final com.google.rpc.Status NO_TIME_STATUS = StatusMapping.of(Failure.of(Failure.Kind.OVERLOADED)
+            .with("cause", "more requests arrive than the node has time for, or it was paused"));
 
     private static final StatusRuntimeException NO_TIME = StatusMapping.exception(NO_TIME_STATUS);
 
@@ -51,6 +53,13 @@ public final class Admission implements ServerInterceptor {
 
     private static final Metadata.Key<String> TRACEPARENT =
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Set<String> WRITES = Set.of(
+            KvServiceGrpc.getPutMethod().getFullMethodName(),
+            KvServiceGrpc.getDeleteMethod().getFullMethodName(),
+            KvServiceGrpc.getIncrementMethod().getFullMethodName(),
+            KvServiceGrpc.getUpdateSetMethod().getFullMethodName(),
+            KvServiceGrpc.getMultiWriteMethod().getFullMethodName());
 
     /** The points in the life of a call at which the node may be too busy for it. */
     enum Stage {
@@ -260,6 +269,7 @@ public final class Admission implements ServerInterceptor {
         private boolean waiting;
         private long bytes;
         private long arrivedNanos;
+        private long writeUnreadSinceNanos = Standstill.NONE;
         private @Nullable Duration timeout;
 
         ArrivingCall(ServedCall<Q, ?> call, CallContext caller, Context context, ServerCall.Listener<Q> listener) {
@@ -279,6 +289,9 @@ public final class Admission implements ServerInterceptor {
             waiting = true;
             bytes = call.receivedBytes();
             arrivedNanos = client.queue().arrivalNanos();
+            if (WRITES.contains(call.getMethodDescriptor().getFullMethodName())) {
+                writeUnreadSinceNanos = client.queue().unreadSinceNanos();
+            }
             timeout = CallContext.untilDeadlineOf(context);
             enqueue(client, this, bytes);
         }
@@ -315,6 +328,11 @@ public final class Admission implements ServerInterceptor {
         @Override
         public long arrivedNanos() {
             return arrivedNanos;
+        }
+
+        @Override
+        public long writeUnreadSinceNanos() {
+            return writeUnreadSinceNanos;
         }
 
         @Override

@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.runtime.ClientQueue;
+import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
@@ -47,7 +48,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     private static final Status SENT_AWAY = StatusMapping.sentAway();
 
     /** A message with operations that have not started. */
-    private record Message(PipelineRequest request, long arrivedNanos) {
+    private record Message(PipelineRequest request, long arrivedNanos, long unreadSinceNanos) {
         long heldBytes() {
             return request.getSerializedSize() + (long) request.getOperationsCount() * ClientQueue.OPERATION_BYTES;
         }
@@ -176,7 +177,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
             pongDue = true;
             scheduleDrain();
         } else {
-            Message message = new Message(request, queue.arrivalNanos());
+            Message message = new Message(request, queue.arrivalNanos(), queue.unreadSinceNanos());
             messages.add(message);
             queue.hold(message.heldBytes());
             if (!queued) {
@@ -231,6 +232,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     public long arrivedNanos() {
         Message message = messages.element();
         return message.request.getOperations(next).hasTimeout() ? message.arrivedNanos : batchBeganNanos;
+    }
+
+    @Override
+    public long writeUnreadSinceNanos() {
+        Message message = messages.element();
+        return message.request.getOperations(next).hasGet() ? Standstill.NONE : message.unreadSinceNanos;
     }
 
     /** Limited to a year, since longer ones would overflow. Core limits it further. */

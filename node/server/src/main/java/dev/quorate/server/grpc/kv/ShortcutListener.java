@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.kv;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
+import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -194,6 +195,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         private final CallContext caller;
         private final int size;
         private final long arrivedNanos;
+        private final long unreadSinceNanos;
         private final @Nullable Duration timeout;
 
         /** Null once the call has left the queue. */
@@ -212,6 +214,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             this.request = request;
             this.size = size;
             this.arrivedNanos = client.queue().arrivalNanos();
+            this.unreadSinceNanos = client.queue().unreadSinceNanos();
             this.timeout = timeLeft(call);
         }
 
@@ -237,6 +240,14 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         @Override
         public long arrivedNanos() {
             return arrivedNanos;
+        }
+
+        @Override
+        public long writeUnreadSinceNanos() {
+            return switch (method) {
+                case PUT, DELETE -> unreadSinceNanos;
+                case GET, QUERY -> Standstill.NONE;
+            };
         }
 
         @Override

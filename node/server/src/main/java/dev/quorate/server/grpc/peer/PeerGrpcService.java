@@ -6,6 +6,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Standstill;
 import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.proto.peer.v1.ExchangeResponse;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
@@ -32,6 +33,17 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     /** Takes a peer's request; {@code answer} is called at most once. */
     public interface Requests {
         void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+
+        /** Refuses a forwarded write whose sender may have given up while this loop stood still. A sender that still waits asks the next owner. */
+        default Requests minding(Standstill standstill) {
+            return (from, request, timeout, answer) -> {
+                if (request instanceof PeerRequest.ForwardWrite && standstill.refusesWrite(timeout)) {
+                    answer.accept(PeerReply.Refused.OVERLOADED);
+                } else {
+                    onPeerRequest(from, request, timeout, answer);
+                }
+            };
+        }
     }
 
     /** Receives what peers report when they connect to this node. */
