@@ -8,6 +8,7 @@ import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
@@ -72,6 +73,51 @@ class PausedMachineTest {
 
         assertThat(failure(world.get(world.a, 2, null)).kind()).isEqualTo(Failure.Kind.NODE_STARTING);
         assertThat(ClientCalls.values(world.get(world.a, 2, null))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COUNTER", "LINEARIZABLE"})
+    void anIncrementOfAnExpiredNumberIsNotAcknowledged(BucketType type) {
+        start(type);
+        world.wrote(world.a, world.incrementing(1, LIFE));
+        pause();
+
+        assertThat(world.refused(world.a, world.incrementing(1, null)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KEY", "LATEST_VALUE"})
+    void theFirstPageShowsNoExpiredKey(ClientScan.Detail detail) {
+        start(BucketType.LATEST);
+        world.wrote(world.a, world.writing("v", LIFE));
+        world.cluster.node(world.d).pauseMachine(PAUSE);
+
+        assertThatThrownBy(() -> world.scan(detail)).hasMessageContaining("its time was behind");
+        assertThat(world.scan(detail)).isEmpty();
+    }
+
+    @Test
+    void twoShortPausesAddUp() {
+        start(BucketType.LATEST);
+        world.cluster.node(world.a).pauseMachine(Duration.ofMillis(900));
+        world.cluster.pass(POLL);
+        world.cluster.node(world.a).pauseMachine(Duration.ofMillis(900));
+
+        assertThat(world.refused(world.a, world.writing("v", LIFE)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void usableClocksThatDriftApartCauseNoDoubt() {
+        start(BucketType.LATEST);
+
+        for (int write = 0; write < 30; write++) {
+            world.cluster.node(world.a).clockAhead = Duration.ofMillis(-30L * write);
+            world.cluster.node(world.b).clockAhead = Duration.ofMillis(30L * write);
+            world.wrote(world.a, world.writing("v", LIFE));
+            world.cluster.pass(POLL);
+        }
+
+        assertThat(world.cluster.node(world.a).count("clock_doubts_total")).isZero();
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.RegisterState;
@@ -66,7 +67,7 @@ final class Transitions {
         boolean namesPresentValue = state.isPresent() && expected == state.version();
         if (write.inDoubt() && !namesPresentValue) {
             return write.writer() != RegisterState.NO_WRITER && write.writer() == state.writer()
-                    ? Result.of(state)
+                    ? Result.of(confirmed(state, command, nowMillis))
                     : Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
                             .with(Failure.ONLY_EARLIER_ATTEMPTS, true)
                             .with(
@@ -89,6 +90,18 @@ final class Transitions {
             expiry = Math.max(expiry, state.expiryMillis());
         }
         return written(write, state, command.value(), expiry, version);
+    }
+
+    /**
+     * The state that an earlier attempt has written. The machine of its coordinator may have stood still, and no other owner can tell that from a slow
+     * call. So a life that is over a second short counts from the retry, as after a touch (clocks.md Z6). An increment may have kept an older expiry.
+     */
+    private RegisterState confirmed(RegisterState state, WriteCommand command, long nowMillis) {
+        if (!state.expires() || command.expirySeconds() != 0 || command.mutation() != null) {
+            return state;
+        }
+        long wanted = expiryOf(command, nowMillis);
+        return wanted - state.expiryMillis() > ClusterClock.TOLERANCE_MILLIS ? state.withExpiry(wanted) : state;
     }
 
     /** 0 if the key must be absent. */

@@ -192,7 +192,7 @@ public final class Coordinator {
     /** @param own a scan crosses the ranges of all shards */
     public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ClientScan.ScanAnswer>> done) {
         if (!refusesUntimed(!node.time().isKnown(), done)) {
-            scans.scan(scan, own, timeout, done);
+            scans.scan(scan, own, timeout, dated.ofPage(ClientScan.ScanAnswer::keys, done));
         }
     }
 
@@ -200,7 +200,7 @@ public final class Coordinator {
     public void query(
             ClientQuery query, OwnNode own, Duration timeout, Consumer<Result<ClientQuery.QueryAnswer>> done) {
         if (!refusesUntimed(!node.time().isKnown(), done)) {
-            queries.query(query, own, timeout, done);
+            queries.query(query, own, timeout, dated.ofPage(ClientQuery.QueryAnswer::keys, done));
         }
     }
 

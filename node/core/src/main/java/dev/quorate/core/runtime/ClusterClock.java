@@ -23,6 +23,9 @@ public final class ClusterClock implements Clock {
     /** The times of two healthy nodes differ by no more than this. */
     private static final long MOST_SPREAD_MILLIS = 2 * TOLERANCE_MILLIS;
 
+    /** No drift moves the time of a peer by this much between two polls, but a pause of this machine does. */
+    private static final long SUDDEN_MILLIS = TOLERANCE_MILLIS / 2;
+
     /** A time that was dismissed causes no further doubt, until no peer has named it for so long. */
     private static final long DISMISSED_FOR_NANOS = 10_000_000_000L;
 
@@ -84,12 +87,16 @@ public final class ClusterClock implements Clock {
     private @Nullable Lead lead;
     private boolean leadAwaitsPoll;
     private @Nullable Lead dismissed;
+    // The highest origins that peers have named since the last poll, and between the two before.
+    private long heardOriginMillis = NEVER;
+    private long formerlyHeardOriginMillis = NEVER;
     private long leaps;
     private long lastLeapNanos = NEVER;
 
     public ClusterClock(Clock machine, Metrics metrics) {
         this.machine = machine;
-        this.leads = metrics.counter("clock_doubts_total", "Times that a peer was over two seconds ahead of this node");
+        this.leads = metrics.counter(
+                "clock_doubts_total", "Times that a peer was so far ahead that this node doubted its time");
         this.notHeld = metrics.counter(
                 "clock_waits_refused_total", "Requests that could not wait for a poll of the clocks: too many");
     }
@@ -140,10 +147,19 @@ public final class ClusterClock implements Clock {
      * that this one is behind (clocks.md Z6).
      */
     public void heard(long peerMillis) {
-        if (lead != null || !followsMembers() || peerMillis <= wallMillis() + MOST_SPREAD_MILLIS) {
+        if (peerMillis == 0 || !followsMembers()) {
             return;
         }
-        Lead found = new Lead(peerMillis - monotonicMillis(), nanos());
+        long originMillis = peerMillis - monotonicMillis();
+        long usualMillis = Math.max(heardOriginMillis, formerlyHeardOriginMillis);
+        heardOriginMillis = Math.max(heardOriginMillis, originMillis);
+        // Two usable clocks may differ by twice the tolerance, but a lease has only a second to spare for a pause.
+        boolean sudden = usualMillis != NEVER && originMillis - usualMillis > SUDDEN_MILLIS;
+        long aheadMillis = peerMillis - wallMillis();
+        if (lead != null || aheadMillis <= (sudden ? TOLERANCE_MILLIS : MOST_SPREAD_MILLIS)) {
+            return;
+        }
+        Lead found = new Lead(originMillis, nanos());
         if (dismissed != null
                 && found.originMillis - dismissed.originMillis <= MOST_SPREAD_MILLIS
                 && found.heardNanos - dismissed.heardNanos <= DISMISSED_FOR_NANOS) {
@@ -221,18 +237,26 @@ public final class ClusterClock implements Clock {
     }
 
     public void set(TimeSetting concluded) {
-        boolean leapt = followsMembers()
-                && concluded.originMillis() - setting.originMillis()
-                        > (lead == null ? MOST_SPREAD_MILLIS : TOLERANCE_MILLIS);
-        if (leapt) {
+        long formerOriginMillis =
+                lead == null ? setting.originMillis() : Math.min(setting.originMillis(), usedOriginMillis());
+        if (followsMembers() && concluded.originMillis() - formerOriginMillis > TOLERANCE_MILLIS) {
             leaps++;
             lastLeapNanos = nanos();
         }
         setting = concluded;
         judgeLead();
+        if (heardOriginMillis != NEVER) {
+            formerlyHeardOriginMillis = heardOriginMillis;
+            heardOriginMillis = NEVER;
+        }
         List<Runnable> released = List.copyOf(waiting);
         waiting.clear();
         released.forEach(Runnable::run);
+    }
+
+    /** That of the time in use, which may be the wall clock's. Pauses that are each within the tolerance add up in it. */
+    private long usedOriginMillis() {
+        return wallMillis() - monotonicMillis();
     }
 
     /** A poll from before the lead refutes nothing: its answers may be from before a pause that no clock here has measured. */
@@ -241,7 +265,7 @@ public final class ClusterClock implements Clock {
         if (lead == null) {
             return;
         }
-        if (!followsMembers() || lead.originMillis - setting.originMillis() <= TOLERANCE_MILLIS) {
+        if (!followsMembers() || lead.originMillis - usedOriginMillis() <= TOLERANCE_MILLIS) {
             lead = null;
         } else if (setting.confirmedNanos() > lead.heardNanos || nanos() - lead.heardNanos > LONGEST_DOUBT_NANOS) {
             dismissed = new Lead(lead.originMillis, nanos());

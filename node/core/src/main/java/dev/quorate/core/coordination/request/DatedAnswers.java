@@ -1,8 +1,10 @@
 package dev.quorate.core.coordination.request;
 
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientScan.ScannedKey;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -10,7 +12,9 @@ import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -35,7 +39,7 @@ public final class DatedAnswers {
      * @param showsTime whether the answer has the time even if no value expires
      */
     public Consumer<Result<GetAnswer>> ofRead(boolean showsTime, Consumer<Result<GetAnswer>> done) {
-        return checking(answer -> showsTime || expires(answer), Failure.Kind.NODE_STARTING, done);
+        return checking(showsTime ? answer -> true : DatedAnswers::expires, Failure.Kind.NODE_STARTING, done);
     }
 
     private static boolean expires(GetAnswer answer) {
@@ -43,9 +47,26 @@ public final class DatedAnswers {
         return read != null && read.siblings().stream().anyMatch(Sibling::expires);
     }
 
+    /** Call when a page of a scan or a query begins. */
+    public <A> Consumer<Result<A>> ofPage(Function<A, List<ScannedKey>> keys, Consumer<Result<A>> done) {
+        return checking(
+                page -> keys.apply(page).stream().anyMatch(DatedAnswers::mayExpire), Failure.Kind.NODE_STARTING, done);
+    }
+
+    /** A key that comes without its values does not show their expiry. */
+    private static boolean mayExpire(ScannedKey key) {
+        return key.siblings().isEmpty() || key.siblings().stream().anyMatch(Sibling::expires);
+    }
+
     /** Call when the write begins. A retry would only confirm the expiry of the first attempt, so the failure is one that no SDK repeats. */
     public Consumer<Result<WriteAnswer>> ofWrite(WriteCommand command, Consumer<Result<WriteAnswer>> done) {
-        return command.expires() ? checking(answer -> true, Failure.Kind.OUTCOME_UNKNOWN, done) : done;
+        if (command.expires()) {
+            return checking(answer -> true, Failure.Kind.OUTCOME_UNKNOWN, done);
+        }
+        // An increment keeps the expiry of its number, which may have passed.
+        return command.mutation() instanceof Mutation.Increment
+                ? checking(answer -> answer.expiryMillis() != 0, Failure.Kind.OUTCOME_UNKNOWN, done)
+                : done;
     }
 
     private <A> Consumer<Result<A>> checking(Predicate<A> isDated, Failure.Kind otherwise, Consumer<Result<A>> done) {
@@ -70,12 +91,9 @@ public final class DatedAnswers {
     /** Counts a failure. */
     public Failure failure(Failure.Kind kind) {
         failed.increment();
-        String consequence =
-                kind.nothingWritten() ? "Try another node" : "The value may expire too early, so write it again";
+        String consequence = kind.nothingWritten() ? "" : ", so the value may expire too early";
         return Failure.of(kind)
                 .with("node", node.self())
-                .with(
-                        "cause",
-                        "its time was behind that of its peers, as after a pause of its machine. " + consequence);
+                .with("cause", "its time was behind that of its peers, as after a pause of its machine" + consequence);
     }
 }
