@@ -3,12 +3,10 @@ package dev.quorate.simulation.check;
 import dev.quorate.core.Shard;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.simulation.world.Deployment;
-import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
-import java.util.List;
 
 /**
  * Watches the time of the nodes in a cluster whose values expire.
@@ -26,26 +24,23 @@ final class ClockWitness {
     private final SimCluster cluster;
     private final Findings findings;
     private final boolean keepsTime;
-    private final List<Integer> paused;
 
     ClockWitness(SimWorld world, SimCluster cluster, Findings findings) {
         this.world = world;
         this.cluster = cluster;
         this.findings = findings;
         this.keepsTime = cluster.deployment().expires() && cluster.keepsTime();
-        this.paused = cluster.settings().spec().faults().stream()
-                .filter(fault -> fault.kind() == Fault.Kind.MACHINE_PAUSE)
-                .map(Fault::machine)
-                .toList();
     }
 
     void committing(SimProcess process) {
         if (keepsTime) {
             ClusterClock clock = process.shard().replica().node().time();
-            // A machine that has stood still cannot know that before it hears from a peer. I20 judges what it
+            // A machine that has stood still is behind by as much until it hears from a peer. I20 judges what it
             // acknowledges.
-            if (clock.isKnown() && !(paused.contains(process.machine()) && clock.leaps() == 0)) {
-                checkTime("I44", process, clock);
+            long excusedMillis =
+                    clock.leaps() == 0 ? cluster.machine(process.machine()).stoodStillMillis() : 0;
+            if (clock.isKnown()) {
+                checkTime("I44", process, clock, excusedMillis);
             }
         }
     }
@@ -58,7 +53,7 @@ final class ClockWitness {
         for (SimProcess process : cluster.serving()) {
             for (Shard shard : process.core().shards()) {
                 if (shard.replica().node().time().isKnown()) {
-                    checkTime("I45", process, shard.replica().node().time());
+                    checkTime("I45", process, shard.replica().node().time(), 0);
                 }
                 if (shard.replica().clockMark().isFarAhead()) {
                     findings.violated("I45", "", "the hybrid clock of " + process.name() + " is still far ahead");
@@ -67,9 +62,9 @@ final class ClockWitness {
         }
     }
 
-    private void checkTime(String invariant, SimProcess process, ClusterClock clock) {
+    private void checkTime(String invariant, SimProcess process, ClusterClock clock, long excusedLagMillis) {
         long errorMillis = clock.wallMillis() - SimClock.trueMillis(world);
-        if (Math.abs(errorMillis) > ERROR_MILLIS) {
+        if (errorMillis > ERROR_MILLIS || errorMillis < -ERROR_MILLIS - excusedLagMillis) {
             findings.violated(invariant, "", "the time of " + process.name() + " is off by " + errorMillis + " ms");
         }
     }

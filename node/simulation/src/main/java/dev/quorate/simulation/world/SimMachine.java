@@ -67,6 +67,11 @@ public final class SimMachine {
         supportedLevel = level;
     }
 
+    /** For how long a hypervisor has stopped its clocks so far. */
+    public long stoodStillMillis() {
+        return clock.stoodStillNanos() / 1_000_000;
+    }
+
     SimClock clock() {
         return clock;
     }
