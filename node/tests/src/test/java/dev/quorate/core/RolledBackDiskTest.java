@@ -63,6 +63,19 @@ class RolledBackDiskTest {
         assertThat(ClientCalls.values(ClientCalls.get(cluster, node.id, 1))).containsExactly("new");
     }
 
+    /** As damage to the end of the log does, which the replay takes for an interrupted write. */
+    @Test
+    void theLossOfOneWriteThatPeersHaveHeardOfIsFound() {
+        put("old");
+        Runnable loseTheLastWrite = node.storage.imageOfDisk();
+        put("new");
+        cluster.pass(GOSSIP);
+        loseTheLastWrite.run();
+        startAndAsk();
+
+        assertThat(recovers()).isTrue();
+    }
+
     @Test
     void aCrashThatLosesUnsyncedWritesIsNoRollback() {
         put("old");
