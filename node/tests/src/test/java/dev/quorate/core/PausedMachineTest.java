@@ -8,6 +8,7 @@ import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -63,6 +64,35 @@ class PausedMachineTest {
         world.wrote(world.a, expiring(type, "second", 1));
         world.cluster.pass(LIFE.minusSeconds(1));
         assertThat(ClientCalls.values(world.get(world.b, 2, null))).containsExactly("7");
+    }
+
+    /** The node builds the attempt of a call that has ended, which supersedes the copy of the item that a later call is adding. */
+    @Test
+    void anAddThatALateAttemptHasSupersededIsNotAcknowledged() {
+        start(BucketType.SET);
+        long untilMillis = clock().wallMillis() + 500;
+        long afterPauseMillis = untilMillis + PAUSE.toMillis();
+        pause();
+        world.without(world.a, () -> {
+            world.wrote(world.b, adding("first", new AttemptWindow(untilMillis, afterPauseMillis)));
+            world.remove(world.b, "7");
+        });
+
+        Router router = world.cluster.node(world.a).core().router();
+        var later = router.write(adding("later", new AttemptWindow(0, afterPauseMillis)), null)
+                .toCompletableFuture();
+        ClientCalls.begun(router.write(adding("first", new AttemptWindow(0, untilMillis)), null)
+                .toCompletableFuture());
+        world.cluster.pass(POLL);
+
+        assertThat(ClientCalls.values(world.get(world.b, 3, null))).isEmpty();
+        assertThat(failure(later).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+    }
+
+    private ClientWrite adding(String requestId, AttemptWindow window) {
+        return world.writing("", null, Bytes.EMPTY, requestId, 1)
+                .with(new Mutation.SetUpdate(List.of(Bytes.utf8("7")), List.of()))
+                .within(window);
     }
 
     @Test

@@ -9,12 +9,14 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.Storage;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,28 @@ class UnreadOwnersTest {
     private CompletableFuture<Result<ClientAnswer>> deleteAtB() {
         return ClientCalls.write(
                 world.cluster, world.b, world.request(LifecycleWorld.KEY, null, Bytes.EMPTY, null, Mode.SLOPPY));
+    }
+
+    private static ClientWrite retryOfDelete(String requestId) {
+        OptionalInt none = OptionalInt.empty();
+        return new ClientWrite(
+                "",
+                Bytes.utf8(LifecycleWorld.KEY),
+                null,
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                none,
+                none,
+                false,
+                false,
+                Bytes.utf8(requestId),
+                2,
+                null,
+                false,
+                null,
+                true,
+                null,
+                null);
     }
 
     private void holdReads() {
@@ -89,7 +113,7 @@ class UnreadOwnersTest {
         world.put("old", null);
         world.cluster.node(world.b).storage.holdSyncs();
 
-        var retry = ClientCalls.write(world.cluster, world.b, ClientCalls.identified("k", null, "lost", 2));
+        var retry = ClientCalls.write(world.cluster, world.b, retryOfDelete("lost"));
         world.cluster.pass(Duration.ofMillis(300));
         world.cluster.node(world.b).storage.sync();
         world.cluster.deliver();
@@ -125,11 +149,20 @@ class UnreadOwnersTest {
     void theRetryOfADeleteThatNeverArrivedSucceedsOnlyIfNoValueRemains() {
         world.put("old", null);
 
-        var retry = ClientCalls.write(world.cluster, world.b, ClientCalls.identified("k", null, "lost", 2));
+        var retry = ClientCalls.write(world.cluster, world.b, retryOfDelete("lost"));
 
         assertThat(failureOf(retry)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
         ClientCalls.answer(deleteAtB());
-        ClientCalls.wrote(world.cluster, world.c, ClientCalls.identified("k", null, "also lost", 2));
+        ClientCalls.wrote(world.cluster, world.c, retryOfDelete("also lost"));
+    }
+
+    @Test
+    void aDeleteThatHasSeenNothingStandsBesideTheValue() {
+        world.put("old", null);
+
+        ClientCalls.wrote(world.cluster, world.b, ClientCalls.identified("k", null, "of the Java SDK", 2));
+
+        assertThat(world.values()).containsExactly("old");
     }
 
     @Test

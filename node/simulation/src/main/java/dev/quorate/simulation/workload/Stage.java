@@ -6,6 +6,7 @@ import dev.quorate.simulation.check.Settling;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.Grouping;
+import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.List;
 
@@ -28,11 +29,15 @@ public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls call
     boolean keepsWrites() {
         return fleet.clusters().stream()
                 .allMatch(each -> each.keepsAcknowledgedWrites()
-                        && each.settings().spec().faults().stream()
-                                .map(Fault::kind)
-                                .noneMatch(kind -> kind == Fault.Kind.RESTORED_IMAGE
-                                        || kind == Fault.Kind.SWAPPED_DISKS
-                                        || kind == Fault.Kind.WIPED_DISK));
+                        && count(each, Fault.Kind.RESTORED_IMAGE) + count(each, Fault.Kind.SWAPPED_DISKS) == 0
+                        && count(each, Fault.Kind.WIPED_DISK)
+                                <= (each.hasRemovedNodes() ? 0 : each.setup().n() / 2));
+    }
+
+    private static long count(SimCluster cluster, Fault.Kind kind) {
+        return cluster.settings().spec().faults().stream()
+                .filter(fault -> fault.kind() == kind)
+                .count();
     }
 
     /** Runs the action at each of these moments. */

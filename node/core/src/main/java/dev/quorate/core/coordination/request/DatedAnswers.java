@@ -63,6 +63,11 @@ public final class DatedAnswers {
         if (command.expires()) {
             return checking(answer -> true, Failure.Kind.OUTCOME_UNKNOWN, done);
         }
+        if (command.window() != null && command.mutation() instanceof Mutation.SetUpdate) {
+            // A late attempt of another call may have superseded its items, and will be voided. A repetition adds them
+            // again (rules.md N9).
+            return checking(answer -> true, Failure.Kind.QUORUM_NOT_MET, done);
+        }
         // An increment keeps the expiry of its number, which may have passed.
         return command.mutation() instanceof Mutation.Increment
                 ? checking(answer -> answer.expiryMillis() != 0, Failure.Kind.OUTCOME_UNKNOWN, done)
@@ -91,7 +96,7 @@ public final class DatedAnswers {
     /** Counts a failure. */
     public Failure failure(Failure.Kind kind) {
         failed.increment();
-        String consequence = kind.nothingWritten() ? "" : ", so the value may expire too early";
+        String consequence = kind == Failure.Kind.OUTCOME_UNKNOWN ? ", so the value may expire too early" : "";
         return Failure.of(kind)
                 .with("node", node.self())
                 .with("cause", "its time was behind that of its peers, as after a pause of its machine" + consequence);

@@ -187,8 +187,13 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         int counting = countingOwners().size();
         int majority = ownersForAlone(counting);
         boolean judged =
-                command.w() >= majority && (command.isDelete() || mayRewrite()) && ring.allows(Feature.CONDITIONS);
+                command.w() >= majority && (isRetryOfPlainDelete() || mayRewrite()) && ring.allows(Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
+    }
+
+    /** The Java SDK sends a delete with an empty context, which is to remove nothing, as a second attempt. Only {@code carried} tells the two apart. */
+    private boolean isRetryOfPlainDelete() {
+        return command.isDelete() && (replicatesAgain || command.carried());
     }
 
     private boolean mayRewrite() {
