@@ -26,12 +26,12 @@ type attempt struct {
 	deadline time.Time
 	// pinnedTo, if set, is the only start of the node that may get the request.
 	pinnedTo *bootID
-	// windows is nil unless the attempt may write a latest value.
+	// windows is nil unless the attempt may write a latest value or a set.
 	windows *attemptWindows
 	// until is the end of its window, if it was sent with one.
 	until int64
-	// backlogMillis has lengthened its window. A repetition could not be applied any sooner, so it waits as well.
-	backlogMillis atomic.Int64
+	// extraMillis has lengthened or delayed its window. A repetition could not be applied any sooner, so it waits as well.
+	extraMillis atomic.Int64
 
 	state atomic.Int32
 	// stream is the pulse of the stream that has taken the attempt. It is nil until then.

@@ -17,13 +17,16 @@ const (
 	// A node may need a millisecond for each unanswered operation of a stream, up to this time.
 	longestBacklogMillis = 4000
 
+	// A node waits at most this long for a window to begin.
+	longestWaitMillis = 1000
+
 	// freeMisses limits the attempts that are repeated at once and without budget because they have missed
 	// their windows.
 	freeMisses = 6
 )
 
-// attemptWindows gives each attempt to write a latest value a later window of time than all attempts that
-// may still be applied. If only the success of the last such attempt counts, no slow one can replace the
+// attemptWindows gives each attempt to write a latest value or a set a later window of time than all attempts
+// that may still be applied. If only the success of the last such attempt counts, no slow one can undo the
 // caller's next write. The times are milliseconds of the cluster's time.
 type attemptWindows struct {
 	// The call shares this with the senders and receivers of its attempts.
@@ -32,14 +35,16 @@ type attemptWindows struct {
 	openedAt                     time.Time
 	misses                       int
 	succeeded                    bool
+	// givenUp is the end of the last window whose attempt the call has left for another one.
+	givenUp int64
 }
 
-// newWindows returns nil unless the call may write a latest value. That is so in a bucket that the ring
-// lacks, and nodes ignore the window if its type is another one.
+// newWindows returns nil unless the call may write a latest value or a set. That is so in a bucket that
+// the ring lacks, and nodes ignore the window if its type is another one.
 func (c *call) newWindows() *attemptWindows {
 	switch c.request.(type) {
-	case *kvpb.PutRequest, *kvpb.DeleteRequest:
-		if kind := c.client.ring.Load().typeOf(c.bucket); kind == "" || kind == typeLatest {
+	case *kvpb.PutRequest, *kvpb.DeleteRequest, *kvpb.UpdateSetRequest:
+		if kind := c.client.ring.Load().typeOf(c.bucket); kind == "" || kind == typeLatest || kind == typeSet {
 			return &attemptWindows{length: firstWindowMillis}
 		}
 	}
@@ -61,6 +66,32 @@ func (w *attemptWindows) open(write proto.Message, nodeMillis int64) (proto.Mess
 	return within, w.until
 }
 
+// extraMillis returns how long the last attempt may wait at its node for its turn or its window, which is
+// no sign of trouble.
+func (w *attemptWindows) extraMillis(nodeMillis, backlogMillis int64) int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return max(backlogMillis, min(w.after-nodeMillis, longestWaitMillis)) + w.length - firstWindowMillis
+}
+
+// inUse reports whether an attempt was sent with a window. It is false for nil.
+func (w *attemptWindows) inUse() bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return !w.openedAt.IsZero()
+}
+
+// giveUpLast keeps a success of the last attempt from counting. It returns false if that has just come.
+func (w *attemptWindows) giveUpLast() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.givenUp = w.until
+	return !w.succeeded
+}
+
 // judge returns what the outcome of the attempt with that window counts as.
 func (w *attemptWindows) judge(until int64, result outcome) outcome {
 	w.mu.Lock()
@@ -77,7 +108,7 @@ func (w *attemptWindows) judge(until int64, result outcome) outcome {
 			w.misses++
 			result.missedWindow = w.misses <= freeMisses
 		}
-	case last:
+	case last && until != w.givenUp:
 		w.succeeded = true
 	default:
 		result.response = nil

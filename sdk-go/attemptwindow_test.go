@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -46,6 +47,27 @@ func TestOnlyTheSuccessOfTheLastAttemptCounts(t *testing.T) {
 	})
 }
 
+func TestAHedgeThatHangsIsRepeatedWithALaterWindow(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(800 * ms)
+		f.nodes[1].freeze(time.Hour)
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		f.expectWindows("0-100500", "100500-101000", "101000-101500")
+	})
+}
+
+func TestAHedgeThatHangsMayReturnToTheFirstNode(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		f.client.config.Timeout = time.Minute
+		f.nodes[0].freeze(800 * ms)
+		f.nodes[1].freeze(time.Hour)
+		f.nodes[2].freeze(time.Hour)
+		noError(t, f.client.Bucket(typeSet).Add(t.Context(), "key", "item"))
+		got := f.received()
+		expectEqual(t, got[len(got)-1].node, 0)
+	})
+}
+
 func TestAMissedWindowIsRepeatedForFreeWithALongerOne(t *testing.T) {
 	withTimes(t, func(t *testing.T, f *fakeCluster) {
 		f.useUpBudget()
@@ -54,6 +76,23 @@ func TestAMissedWindowIsRepeatedForFreeWithALongerOne(t *testing.T) {
 		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
 		f.expectWindows("0-100500", "0-201000", "201000-302000")
 	})
+}
+
+func TestEachAttemptToChangeASetHasAWindow(t *testing.T) {
+	for name, write := range map[string]func(context.Context, Bucket[string]) error{
+		"add":    func(ctx context.Context, b Bucket[string]) error { return b.Add(ctx, "key", "item") },
+		"remove": func(ctx context.Context, b Bucket[string]) error { return b.Remove(ctx, "key", "item") },
+		"delete": func(ctx context.Context, b Bucket[string]) error { return b.Delete(ctx, "key") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withTimes(t, func(t *testing.T, f *fakeCluster) {
+				f.nodes[0].refuse(ReasonOverloaded + "@200000")
+				f.nodes[1].refuse(ReasonQuorumNotMet + "@300000")
+				noError(t, write(t.Context(), f.client.Bucket(typeSet)))
+				f.expectWindows("0-100500", "0-201000", "201000-302000")
+			})
+		})
+	}
 }
 
 func TestTheTimeOfASilentNodeIsCarriedForward(t *testing.T) {
@@ -71,6 +110,7 @@ func TestOtherTypesAndEarlierNodesGetNoWindow(t *testing.T) {
 		f.nodes[0].set(func(b *behaviour) { b.timeMillis = 0 })
 		noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
 		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
-		f.expectWindows("0-0", "0-0")
+		noError(t, f.client.Bucket(typeSet).Add(t.Context(), "key", "item"))
+		f.expectWindows("0-0", "0-0", "0-0")
 	})
 }

@@ -69,7 +69,7 @@ type call struct {
 	unsettled *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
 	pinnedTo *bootID
-	// windows is nil unless the call may write a latest value.
+	// windows is nil unless the call may write a latest value or a set.
 	windows *attemptWindows
 	// restart is true if the call has ended so that its update can begin again.
 	restart bool

@@ -156,8 +156,8 @@ func (p *pipeline) add(a *attempt) {
 	request := a.request
 	if a.windows != nil {
 		if now, backlog := p.nodeMillis(); now != 0 {
-			a.backlogMillis.Store(backlog)
 			request, a.until = a.windows.open(request, now+backlog)
+			a.extraMillis.Store(a.windows.extraMillis(now, backlog))
 		}
 	}
 	if request == nil {

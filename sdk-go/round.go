@@ -96,8 +96,8 @@ func (r *round) await(ctx context.Context, alarm <-chan struct{}, delay time.Dur
 }
 
 // endOfPatience keeps half of the time for another node, if the call has little.
-func (c *call) endOfPatience(from time.Time, backlogMillis int64) time.Time {
-	return from.Add(min(patience+time.Duration(backlogMillis)*time.Millisecond, c.deadline.Sub(from)/2))
+func (c *call) endOfPatience(from time.Time, extraMillis int64) time.Time {
+	return from.Add(min(patience+time.Duration(extraMillis)*time.Millisecond, c.deadline.Sub(from)/2))
 }
 
 func (c *call) launch(n *node, request proto.Message) *attempt {
@@ -198,16 +198,18 @@ func (r *round) look() verdict {
 		r.first = r.moved(r.first)
 		return stay
 	}
-	if a := r.replaceable(); a != nil && now.Sub(a.sentTime()) >= patience {
+	if a := r.replaceable(); a != nil && !now.Before(c.stuckFrom(a)) {
 		better := c.betterNode(a, r.first)
-		if better != nil && c.tried[better].count == 0 && (r.first == nil || better != r.first.node) {
+		// A node whose success came too late can serve the write again.
+		eligible := better != nil && (c.tried[better].count == 0 || c.windows.inUse())
+		if eligible && (r.first == nil || better != r.first.node) {
 			r.sendHedge(better, a)
 		}
 		return stay
 	}
 	if r.first != nil {
 		// The time in a queue does not count, since no node could work on the attempt then.
-		r.patientUntil = c.endOfPatience(r.first.sentTime(), r.first.backlogMillis.Load())
+		r.patientUntil = c.endOfPatience(r.first.sentTime(), r.first.extraMillis.Load())
 	}
 	hedges, repeats := c.mayHedge(), !r.repeatAt.IsZero() && !now.Before(r.repeatAt)
 	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {
@@ -229,17 +231,29 @@ func (r *round) look() verdict {
 }
 
 // replaceable returns the newest attempt of a hedged call, if it is at a node and may be given up for another
-// owner. With five owners, it can meet a second node that ails while a majority is fit. After a final failure
-// the call only waits to learn its outcome, so the result is nil.
+// owner. With five owners, it can meet a second node that ails while a majority is fit. And an attempt with
+// a window has kept the earlier ones from ending the call. After a final failure the call only waits to learn
+// its outcome, so the result is nil.
 func (r *round) replaceable() *attempt {
 	newest := r.hedge
 	if newest == nil && r.followsHedge {
 		newest = r.first
 	}
-	if newest == nil || newest.isUnsent() || !r.call.mayHedge() || r.failure.err != nil && !r.failure.err.Retryable {
+	if newest == nil || newest.isUnsent() || r.failure.err != nil && !r.failure.err.Retryable {
+		return nil
+	}
+	if !r.call.mayHedge() && !r.call.windows.inUse() {
 		return nil
 	}
 	return newest
+}
+
+// stuckFrom returns the time from which a replaceable attempt is given up, if its node ails.
+func (c *call) stuckFrom(a *attempt) time.Time {
+	if c.windows.inUse() {
+		return c.endOfPatience(a.sentTime(), a.extraMillis.Load())
+	}
+	return a.sentTime().Add(patience)
 }
 
 // moved returns the attempt that takes the place of one that has not left the process. That costs no budget.
@@ -258,6 +272,9 @@ func (r *round) sendHedge(n *node, stuck *attempt) {
 		return
 	}
 	if stuck != nil {
+		if c.windows.inUse() && !c.windows.giveUpLast() {
+			return
+		}
 		stuck.state.Store(attemptAbandoned)
 		r.failed(outcome{node: stuck.node, err: stuck.unanswered(), sent: true})
 		if stuck == r.first {
@@ -288,7 +305,7 @@ func (r *round) untilNextLook() time.Duration {
 	case now.Before(r.repeatAt):
 		delay = r.repeatAt.Sub(now)
 	case newest != nil:
-		if untilStuck := patience - now.Sub(newest.sentTime()); untilStuck > 0 {
+		if untilStuck := c.stuckFrom(newest).Sub(now); untilStuck > 0 {
 			delay = untilStuck
 		}
 	case c.hedged && r.repeatAt.IsZero():

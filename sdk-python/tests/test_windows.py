@@ -28,6 +28,14 @@ class WindowTest(VirtualTestCase):
         self.later(0.8, self.a.thaw)
         self.assertGreater(await self.seconds_of(self.profiles.put("key", "v")), 1.5)
 
+    async def test_a_hedge_that_hangs_is_repeated_with_a_later_window(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        self.b.freeze()
+        self.later(0.8, self.a.thaw)
+        await self.profiles.put("key", "v")
+        self.assertEqual(max(self.windows()), (101_000, 101_500))
+
     async def test_a_missed_window_is_repeated_for_free_with_a_longer_one(self) -> None:
         await self.connected()
         self.a.refuse = lambda _: "OVERLOADED@200000"
@@ -35,6 +43,16 @@ class WindowTest(VirtualTestCase):
         await self.profiles.put("key", "v")
         self.assertEqual(self.windows(), [(0, 100_500), (0, 201_000), (201_000, 302_000)])
         self.assertEqual(self.client.counters["retries"], 0)
+
+    async def test_each_attempt_to_change_a_set_has_a_window(self) -> None:
+        await self.connected()
+        self.a.refuse = lambda _: "OVERLOADED@200000"
+        self.b.refuse = lambda _: "QUORUM_NOT_MET@300000"
+        carts = self.client.bucket("carts")
+        for write in carts.add("key", "book"), carts.remove("key", "book"), carts.delete("key"):
+            await write
+            self.assertEqual(self.windows(), [(0, 100_500), (0, 201_000), (201_000, 302_000)])
+            self.assertEqual(len({node.requests.pop().options.request_id for node in self.nodes}), 1)
 
     async def test_the_next_window_allows_for_a_slow_cluster(self) -> None:
         await self.connected()
@@ -59,4 +77,5 @@ class WindowTest(VirtualTestCase):
         self.a.time_millis = 0
         await self.default.put("key", "v")
         await self.profiles.put("key", "v")
-        self.assertEqual(self.windows(), [(0, 0), (0, 0)])
+        await self.client.bucket("carts").add("key", "book")
+        self.assertEqual(self.windows(), [(0, 0)] * 3)

@@ -115,7 +115,7 @@ export class Call<R extends Request> {
     }
     this.checkLevel();
     host.budget.earn();
-    if (this.mayWriteLatest()) this.windows = new Windows();
+    if (this.takesWindows()) this.windows = new Windows();
 
     const { signal } = scope.options;
     const abort = () => this.stop(() => interrupted(signal));
@@ -133,10 +133,11 @@ export class Call<R extends Request> {
     this.fail(this.lastFailure ?? new QuorateError('CONNECT_FAILED', noNode));
   }
 
-  /** A bucket that the ring lacks may have the type latest. If it has another one, nodes ignore the window. */
-  private mayWriteLatest(): boolean {
-    const replaces = this.request.kind === 'put' || this.request.kind === 'delete';
-    return replaces && (this.host.ring.typeOf(this.scope.bucket) ?? 'latest') === 'latest';
+  /** A bucket that the ring lacks may have the type latest or set. If it has another one, nodes ignore the window. */
+  private takesWindows(): boolean {
+    if (!isWrite(this.request) || this.request.kind === 'increment') return false;
+    const type = this.host.ring.typeOf(this.scope.bucket);
+    return type === undefined || type === 'set' || type === 'latest';
   }
 
   private checkSize(): void {
@@ -276,6 +277,7 @@ export class Call<R extends Request> {
       repetition: this.repetition(),
       pinned: this.pinnedBoot !== undefined,
       hedged: this.hedged,
+      hasWindow: attempt.window !== undefined,
       replaceable: attempt === this.newest && !this.concluded,
       hasBudget: host.budget.available,
     });
@@ -288,7 +290,8 @@ export class Call<R extends Request> {
       this.open.splice(this.open.indexOf(attempt), 1);
       this.send(better);
     } else if (action === 'replace') {
-      if (route.hasTried(better)) return;
+      // A node whose success came too late can serve a write with a window again.
+      if (route.hasTried(better) && !attempt.window) return;
       release(attempt);
       this.open.splice(this.open.indexOf(attempt), 1);
       this.recordFailure(attempt, unanswered(attempt.node));

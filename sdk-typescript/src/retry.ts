@@ -96,6 +96,8 @@ export interface Wait {
   readonly pinned: boolean;
   /** Whether the call has been hedged before. */
   readonly hedged: boolean;
+  /** Whether the attempt has a window, so that no earlier one can end the call. */
+  readonly hasWindow: boolean;
   /** Whether this is the call's newest attempt, and no other one has failed for good. */
   readonly replaceable: boolean;
   readonly hasBudget: boolean;
@@ -111,7 +113,8 @@ export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'replace' | 'res
   if (!wait.sent) return 'move';
   if (!wait.hasBudget) return 'wait';
   const overdue = wait.waitedMillis > PATIENCE_MILLIS;
-  if (wait.hedged) return overdue && wait.replaceable && wait.repetition === 'harmless' ? 'replace' : 'wait';
+  const mayFollow = wait.repetition === 'harmless' || (wait.repetition === 'may-undo' && wait.hasWindow);
+  if (wait.hedged) return overdue && wait.replaceable && mayFollow ? 'replace' : 'wait';
   switch (wait.repetition) {
     case 'harmless':
       return 'hedge';

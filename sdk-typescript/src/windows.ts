@@ -5,13 +5,15 @@ import { NOTHING_WRITTEN } from './reasons.js';
 
 const FIRST_LENGTH_MILLIS = 500;
 const LONGEST_MILLIS = 8000;
+/** A node waits at most this long for a window to begin. */
+const LONGEST_WAIT_MILLIS = 1000;
 /** So many attempts that have missed their windows are repeated at once and for free. */
 const FREE_MISSES = 6;
 
 /**
- * Gives each attempt to write a latest value a later window of time than all attempts that may still be applied. If
- * only the success of the last such attempt counts, no slow one can replace the caller's next write. The times are
- * milliseconds of the cluster's time.
+ * Gives each attempt to write a latest value or a set a later window of time than all attempts that may still be
+ * applied. If only the success of the last such attempt counts, no slow one can undo the caller's next write. The times
+ * are milliseconds of the cluster's time.
  */
 export class Windows {
   private after = 0;
@@ -27,6 +29,12 @@ export class Windows {
     this.openedAt = performance.now();
     this.until = Math.max(nodeMillis, this.after, this.needed) + this.length;
     return { afterMillis: BigInt(this.after), untilMillis: BigInt(this.until) };
+  }
+
+  /** Returns how long the last attempt may wait at its node for its turn or its window, which is no sign of trouble. */
+  extraMillis(nodeMillis: number, backlogMillis: number): number {
+    const untilOpen = Math.min(this.after - nodeMillis, LONGEST_WAIT_MILLIS);
+    return Math.max(backlogMillis, untilOpen) + this.length - FIRST_LENGTH_MILLIS;
   }
 
   /** Returns what the result of the attempt with that window counts as. */

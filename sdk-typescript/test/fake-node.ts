@@ -46,7 +46,7 @@ export interface Operation {
   put?: Write;
   delete?: Write;
   increment?: { amount: number };
-  updateSet?: { add?: Buffer[]; remove?: Buffer[] };
+  updateSet?: { add?: Buffer[]; remove?: Buffer[]; options: Write['options'] };
 }
 
 type Stream = grpc.ServerDuplexStream<{ operations?: Operation[] }, object>;

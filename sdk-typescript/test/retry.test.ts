@@ -73,6 +73,7 @@ const SLOW: Wait = {
   repetition: 'harmless',
   pinned: false,
   hedged: false,
+  hasWindow: false,
   replaceable: true,
   hasBudget: true,
 };
@@ -84,6 +85,7 @@ const WAITS: [string, Partial<Wait>, ReturnType<typeof remedy>][] = [
   ['its first attempt stays open', { hedged: true, replaceable: false, ...OVERDUE }, 'wait'],
   ['a replacement needs budget', { hedged: true, hasBudget: false, ...OVERDUE }, 'wait'],
   ['a write that may undo the next one keeps its hedge', { hedged: true, repetition: 'may-undo', ...OVERDUE }, 'wait'],
+  ['unless that has a window', { hedged: true, repetition: 'may-undo', hasWindow: true, ...OVERDUE }, 'replace'],
   ['a hedge needs budget', { hasBudget: false }, 'wait'],
   ['a write that may undo the next one waits', { repetition: 'may-undo', waitedMillis: 500 }, 'wait'],
   ['it is repeated after 500 ms', { repetition: 'may-undo', ...OVERDUE }, 'hedge'],

@@ -28,9 +28,9 @@ class Attempt:
     review_at: float = 0.0  #: From this time on, the waiter is woken if the pulse is troubled or the attempt is overdue.
     result: Message | QuorateError | None = None
     waiter: asyncio.Future[None] | None = None
-    windows: Windows | None = None  #: This is set if the attempt may write a latest value.
+    windows: Windows | None = None  #: This is set if the attempt may write a latest value or a set.
     until: int = 0  #: This is the end of its window, if it was sent with one.
-    backlog_millis: int = 0  #: This has lengthened its window. A repetition could not be applied any sooner, so it waits as well.
+    extra_millis: int = 0  #: This has lengthened or delayed its window. A repetition could not be applied sooner, so it waits as well.
 
     def end(self, result: Message | QuorateError) -> None:
         """Sets the result, unless there is one already."""

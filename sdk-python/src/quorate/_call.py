@@ -125,10 +125,12 @@ class Call(Generic[Response]):
         raise error
 
     def _new_windows(self, router: Router) -> Windows | None:
-        """A bucket that the ring lacks may have the type latest. If it has another one, nodes ignore the window."""
-        replaces = self.operation in ("put", "delete")
-        if replaces and router.state.ring.types.get(self.target.bucket) in (None, BucketType.LATEST):
-            return Windows(pb.PutRequest if self.operation == "put" else pb.DeleteRequest)
+        """A bucket that the ring lacks may have the type latest or set. If it has another one, nodes ignore the window."""
+        request = self._request
+        if isinstance(request, pb.PutRequest | pb.DeleteRequest | pb.UpdateSetRequest):
+            bucket_type = router.state.ring.types.get(self.target.bucket)
+            if bucket_type in (None, BucketType.LATEST, BucketType.SET):
+                return Windows(type(request))
         return None
 
     def _route(self) -> Route:
@@ -164,7 +166,9 @@ class Call(Generic[Response]):
         # Reviews become rarer, so that thousands of calls at a frozen node do not keep the event loop busy.
         attempt.review_at = now + max(TICK_SECONDS, (now - attempt.since) / 3)
         sent = attempt.boot is not None
-        better = router.better(self._route(), attempt.pulse, untried=sent)
+        # A node whose success came too late can serve a write with a window again.
+        may_return = attempt.until != 0 and self._hedged is not None and self._hedged[1].result is not None
+        better = router.better(self._route(), attempt.pulse, untried=sent and not may_return)
         if not sent and self._only_boot is None:
             if better:
                 attempt.end(QuorateError("INTERRUPTED", "the call has moved to another node"))
@@ -209,9 +213,10 @@ class Call(Generic[Response]):
             # A version never returns, so at most one attempt of a compare-and-set applies. Another owner could only confirm other writes.
             compares = isinstance(request, pb.PutRequest | pb.DeleteRequest) and request.context and not request.options.carried
             return if_harmless if compares and not request.options.if_absent and not self._retries.creates else math.inf
-        if not self._was_hedged() and (self._may_repeat_anywhere(router) or self._retries.can_start_over()):
+        # A hedge with a window is given up too, since the earlier attempt can no longer end the call.
+        if (attempt.until or not self._was_hedged()) and (self._may_repeat_anywhere(router) or self._retries.can_start_over()):
             # A first attempt that is only slow could undo the caller's next write, so the node gets much more time.
-            return min(PATIENCE_SECONDS + attempt.backlog_millis / 1000, (attempt.deadline - attempt.since) / 2)
+            return min(PATIENCE_SECONDS + attempt.extra_millis / 1000, (attempt.deadline - attempt.since) / 2)
         return math.inf
 
     def _was_hedged(self) -> bool:

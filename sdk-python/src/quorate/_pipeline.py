@@ -176,8 +176,9 @@ class Pipeline:
             attempt.boot = self._boot
             attempt.since = now
             if attempt.windows and self._time_millis:
-                attempt.backlog_millis = min(len(self._unanswered), LONGEST_BACKLOG_MILLIS)
-                attempt.request += attempt.windows.open(self._node_millis(now) + attempt.backlog_millis)
+                node_millis, backlog_millis = self._node_millis(now), min(len(self._unanswered), LONGEST_BACKLOG_MILLIS)
+                attempt.request += attempt.windows.open(node_millis + backlog_millis)
+                attempt.extra_millis = attempt.windows.extra_millis(node_millis, backlog_millis)
                 attempt.until = attempt.windows.until
             if attempt.operation in _UNARY_METHODS:
                 self._unary_calls += 1

@@ -1,6 +1,6 @@
-"""Gives each attempt to write a latest value a later window of time than all attempts that may still be applied.
+"""Gives each attempt to write a latest value or a set a later window of time than all attempts that may still be applied.
 
-If only the success of the last such attempt counts, no slow one can replace the caller's next write.
+If only the success of the last such attempt counts, no slow one can undo the caller's next write.
 """
 
 from google.protobuf.message import Message
@@ -11,6 +11,7 @@ from ._retry import NOTHING_WRITTEN
 
 FIRST_LENGTH_MILLIS = 500
 LONGEST_MILLIS = 8000
+LONGEST_WAIT_MILLIS = 1000  #: A node waits at most this long for a window to begin.
 FREE_MISSES = 6  #: So many attempts that have missed their windows are repeated at once and without budget.
 
 
@@ -19,7 +20,7 @@ class Windows:
 
     __slots__ = ("_after", "_length", "_misses", "_needed", "_request_type", "succeeded", "until")
 
-    def __init__(self, request_type: type[pb.PutRequest | pb.DeleteRequest]) -> None:
+    def __init__(self, request_type: type[pb.PutRequest | pb.DeleteRequest | pb.UpdateSetRequest]) -> None:
         self.succeeded = False  #: From then on, no attempt may be sent.
         self.until = 0  #: This is the end of the last window that may be used.
         self._after = self._needed = self._misses = 0
@@ -34,6 +35,10 @@ class Windows:
         window = addition.options.window
         window.after_millis, window.until_millis = self._after, self.until
         return addition.SerializeToString()
+
+    def extra_millis(self, node_millis: int, backlog_millis: int) -> int:
+        """How long the last attempt may wait at its node for its turn or its window, which is no sign of trouble."""
+        return max(backlog_millis, min(self._after - node_millis, LONGEST_WAIT_MILLIS)) + self._length - FIRST_LENGTH_MILLIS
 
     def judge(self, until: int, result: Message | QuorateError) -> Message | QuorateError:
         """Returns what the result of the attempt with that window counts as."""

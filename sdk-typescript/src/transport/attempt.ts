@@ -12,7 +12,7 @@ export interface Attempt {
   readonly pinnedBoot: bigint | undefined;
   /** The node's boot is recorded here when the request is sent. Until then, nothing can have been written. */
   boot: bigint | undefined;
-  /** If the attempt may write a latest value, its window is taken from these when it is sent, and recorded. */
+  /** If the attempt may write a latest value or a set, its window is taken from these when it is sent, and recorded. */
   readonly windows: Windows | undefined;
   window: AttemptWindow | undefined;
   /** A repetition could not be applied before the end of a longer window, so it waits this much longer too. */

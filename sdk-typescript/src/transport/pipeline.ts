@@ -110,8 +110,12 @@ export class Pipeline {
       } else {
         const backlogMillis = Math.min(this.inFlight.size, LONGEST_BACKLOG_MILLIS);
         this.inFlight.set(++this.lastId, attempt);
-        if (this.timeMillis) attempt.window = attempt.windows?.open(nodeMillis + backlogMillis);
-        if (attempt.window) attempt.extraPatienceMillis = Math.min(backlogMillis, (attempt.deadline - now) / 3);
+        const { windows } = attempt;
+        if (windows && this.timeMillis) {
+          attempt.window = windows.open(nodeMillis + backlogMillis);
+          const extraMillis = windows.extraMillis(nodeMillis, backlogMillis);
+          attempt.extraPatienceMillis = Math.min(extraMillis, (attempt.deadline - now) / 3);
+        }
         operations.push(operation(this.lastId, within(request, attempt.window), attempt.deadline - now));
       }
     }

@@ -11,6 +11,7 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.routing.Ring;
+import dev.quorate.sdk.transport.AttemptWindows;
 import dev.quorate.sdk.transport.Exchange;
 import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
@@ -241,9 +242,17 @@ abstract class Call<A> extends Exchange implements Runnable {
         return placement == null ? BucketType.SIBLINGS : placement.type();
     }
 
-    /** As of the last {@link #locate}. Nodes ignore the window of a write in a bucket of another type. */
-    final boolean mayBeOfLatest() {
-        return placement == null || placement.type() == BucketType.LATEST;
+    /** For a write that is about to leave. A bucket that the ring lacks may take windows, and nodes ignore them in one of another type. */
+    final void setWindow(dev.quorate.proto.kv.v1.WriteOptions.Builder options) {
+        boolean takesWindows = placement == null || type() == BucketType.LATEST || type() == BucketType.SET;
+        long nodeMillis = node != null && takesWindows ? node.connection.nodeMillis(this) : 0;
+        if (node == null || nodeMillis == 0) {
+            options.clearWindow();
+            return;
+        }
+        windows = windows == null ? new AttemptWindows() : windows;
+        AttemptWindows.Window window = windows.next(nodeMillis, node.connection.backlogMillis());
+        options.getWindowBuilder().setAfterMillis(window.afterMillis()).setUntilMillis(window.untilMillis());
     }
 
     /** As of the last {@link #locate}. */

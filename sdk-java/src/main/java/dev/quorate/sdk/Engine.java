@@ -509,7 +509,11 @@ final class Engine implements Cluster.Listener {
             dispatch(call);
             return;
         }
-        if (call.windows != null && call.windows.failed(failure, loop.nanos() - call.attemptStartNanos)) {
+        if (call.windows != null
+                && call.windows.failed(
+                        RetryPolicy.possiblyApplied(failure),
+                        failure.details(),
+                        loop.nanos() - call.attemptStartNanos)) {
             carryOut(call, failure, RetryPolicy.Decision.REDIRECT);
             return;
         }

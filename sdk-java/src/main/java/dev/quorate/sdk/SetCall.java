@@ -78,10 +78,12 @@ final class SetCall<T> extends MutationCall<Report> {
 
     @Override
     protected MessageLite request() {
+        var attempt = optionsOfAttempt();
+        setWindow(attempt);
         return items.toBuilder()
                 .setBucket(bucket)
                 .setKey(key)
-                .setOptions(optionsOfAttempt())
+                .setOptions(attempt)
                 .build();
     }
 

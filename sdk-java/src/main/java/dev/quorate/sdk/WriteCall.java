@@ -280,7 +280,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 .setIfAbsent(ifAbsent)
                 .setCarried(explicitContext == null && !context.isEmpty())
                 .setAttempt((seenNothing ? 2 : 1) + possiblyApplied);
-        setWindow();
+        setWindow(wireOptions);
         if (encoded == null) {
             return DeleteRequest.newBuilder()
                     .setBucket(bucket)
@@ -296,16 +296,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 .setContext(context)
                 .setOptions(wireOptions)
                 .build();
-    }
-
-    private void setWindow() {
-        long nodeMillis = node != null && mayBeOfLatest() ? node.connection.nodeMillis(this) : 0;
-        if (node == null || nodeMillis == 0) {
-            wireOptions.clearWindow();
-            return;
-        }
-        windows = windows == null ? new AttemptWindows() : windows;
-        wireOptions.setWindow(windows.next(nodeMillis, node.connection.backlogMillis()));
     }
 
     private ByteString context() {

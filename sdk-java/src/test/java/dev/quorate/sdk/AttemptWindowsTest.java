@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
-import dev.quorate.proto.kv.v1.AttemptWindow;
 import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.sdk.FakeNode.Reaction;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,8 +15,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The clocks of both nodes stand at 1000, and the client's moves only when the test says so. */
 class AttemptWindowsTest {
@@ -45,11 +48,19 @@ class AttemptWindowsTest {
         return client.bucket("default", Codec.utf8());
     }
 
-    private List<String> windows() {
+    private Stream<WriteOptions> sent() {
         return cluster.nodes.stream()
                 .flatMap(node -> node.operations.stream())
-                .map(operation -> operation.getPut().getOptions().getWindow())
-                .sorted(Comparator.comparingLong(AttemptWindow::getUntilMillis))
+                .map(operation -> switch (operation.getOpCase()) {
+                    case UPDATE_SET -> operation.getUpdateSet().getOptions();
+                    case DELETE -> operation.getDelete().getOptions();
+                    default -> operation.getPut().getOptions();
+                })
+                .sorted(Comparator.comparingLong(options -> options.getWindow().getUntilMillis()));
+    }
+
+    private List<String> windows() {
+        return sent().map(WriteOptions::getWindow)
                 .map(window -> window.getAfterMillis() + "-" + window.getUntilMillis())
                 .toList();
     }
@@ -71,6 +82,21 @@ class AttemptWindowsTest {
         connect(missed("OVERLOADED", 5_000), missed("QUORUM_NOT_MET", 7_000)).put("k", "v");
 
         assertThat(windows()).containsExactly("0-1500", "0-6000", "6000-9000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"add", "remove", "delete"})
+    void eachAttemptToChangeASetHasAWindowAndTheSameRequestId(String write) {
+        cluster.type = BucketType.BUCKET_TYPE_SET;
+        Bucket<String> carts = connect(missed("OVERLOADED", 5_000), missed("QUORUM_NOT_MET", 7_000));
+        switch (write) {
+            case "add" -> carts.add("k", "book");
+            case "remove" -> carts.remove("k", "book");
+            default -> carts.delete("k");
+        }
+
+        assertThat(windows()).containsExactly("0-1500", "0-6000", "6000-9000");
+        assertThat(sent().map(WriteOptions::getRequestId).distinct()).hasSize(1);
     }
 
     @Test

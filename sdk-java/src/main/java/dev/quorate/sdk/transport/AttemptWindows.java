@@ -1,14 +1,13 @@
-package dev.quorate.sdk;
+package dev.quorate.sdk.transport;
 
-import dev.quorate.proto.kv.v1.AttemptWindow;
-import dev.quorate.sdk.transport.Failure;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives each attempt to write a latest value a later window of time than all attempts that may still be applied. So none of those can replace the
- * caller's next write (rules.md T5). Such a call has one open attempt at a time. Confined to the client's loop.
+ * Gives each attempt to write a latest value or a set a later window of time than all attempts that may still be applied. So none of
+ * those can undo the caller's next write (rules.md T5). Such a write has one open attempt at a time. Not thread-safe.
  */
-final class AttemptWindows {
+public final class AttemptWindows {
     private static final long FIRST_LENGTH_MILLIS = 500;
     private static final long LONGEST_MILLIS = 8_000;
 
@@ -22,29 +21,29 @@ final class AttemptWindows {
     private long waitMillis;
     private long lengthMillis = FIRST_LENGTH_MILLIS;
 
+    /** Not the protocol's message, because kvctl has other classes for those than the SDK's jar. */
+    public record Window(long afterMillis, long untilMillis) {}
+
     /** @param nodeMillis the time that the attempt's node would give a write now */
-    AttemptWindow next(long nodeMillis, long backlogMillis) {
+    public Window next(long nodeMillis, long backlogMillis) {
         afterMillis = untilMillis;
         untilMillis = Math.max(nodeMillis + backlogMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
         waitMillis =
                 Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, 1_000)) + lengthMillis - FIRST_LENGTH_MILLIS;
-        return AttemptWindow.newBuilder()
-                .setAfterMillis(afterMillis)
-                .setUntilMillis(untilMillis)
-                .build();
+        return new Window(afterMillis, untilMillis);
     }
 
     /** How long the last attempt may wait at its node for its turn or its window, which is no sign of trouble. */
-    long waitNanos() {
+    public long waitNanos() {
         return TimeUnit.MILLISECONDS.toNanos(waitMillis);
     }
 
-    /** The last attempt has ended with this failure. Returns whether the next one is immediate and free. */
-    boolean failed(Failure failure, long tookNanos) {
-        if (!RetryPolicy.possiblyApplied(failure)) {
+    /** The last attempt has failed with these details. Returns whether the next one is immediate and free. */
+    public boolean failed(boolean possiblyApplied, Map<String, String> details, long tookNanos) {
+        if (!possiblyApplied) {
             untilMillis = afterMillis;
         }
-        String needed = failure.details().get("needed_millis");
+        String needed = details.get("needed_millis");
         if (needed == null || !needed.matches("[0-9]{1,15}")) {
             return false;
         }
@@ -54,7 +53,7 @@ final class AttemptWindows {
     }
 
     /** The last attempt is over. Whatever fails from now on says nothing about its window. */
-    void close() {
+    public void close() {
         afterMillis = untilMillis;
     }
 }
