@@ -21,11 +21,6 @@ func (b *retryBudget) earn() {
 	}
 }
 
-// available reports whether the budget could pay for a retry.
-func (b *retryBudget) available() bool {
-	return b.debt.Load()+callsPerRetry <= retryReserve*callsPerRetry
-}
-
 // spend pays for one retry or hedge, or returns false.
 func (b *retryBudget) spend() bool {
 	return b.spendWithin(retryReserve)

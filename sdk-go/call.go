@@ -30,12 +30,6 @@ type retryTerms struct {
 	persistent bool
 	// keyAbsent is true if the context is that of an absent key, and so names no version.
 	keyAbsent bool
-	// restartable, if set, reports whether the update of this write can safely begin again.
-	restartable func() bool
-}
-
-func (t retryTerms) canRestart() bool {
-	return t.restartable != nil && t.restartable()
 }
 
 // call is one request with all its attempts. It carries out the decisions of decideRetry, and
@@ -71,8 +65,6 @@ type call struct {
 	pinnedTo *bootID
 	// windows is nil unless the call may write a latest value or a set.
 	windows *attemptWindows
-	// restart is true if the call has ended so that its update can begin again.
-	restart bool
 }
 
 // run makes a call and returns its response, which has the type R.
@@ -237,13 +229,11 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 	if !failure.free() {
 		c.failures++
 	}
-	pinned := c.pinnedTo != nil
 	decision := decideRetry(retryState{
-		pinned:      pinned,
-		restartable: pinned && c.terms.canRestart(),
-		persistent:  c.terms.persistent,
-		failures:    c.failures,
-		timeLeft:    time.Until(c.deadline),
+		pinned:     c.pinnedTo != nil,
+		persistent: c.terms.persistent,
+		failures:   c.failures,
+		timeLeft:   time.Until(c.deadline),
 	}, failure)
 
 	if decision.costsBudget {
@@ -267,8 +257,6 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 		if slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), c.node) {
 			return c.node
 		}
-	case restartUpdate:
-		c.restart = true
 	}
 	return nil
 }

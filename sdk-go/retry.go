@@ -48,8 +48,6 @@ func (f failedAttempt) unreachable() bool {
 type retryState struct {
 	// pinned is true for a write that may have been applied and must not be applied twice.
 	pinned bool
-	// restartable is true if the write belongs to an update that can safely begin again.
-	restartable bool
 	// persistent is true if maxFailures does not apply.
 	persistent bool
 	// failures counts the failed attempts, except the free ones.
@@ -66,8 +64,6 @@ const (
 	retryAnyNode
 	// retrySameNode sends the write to the node that may have applied it.
 	retrySameNode
-	// restartUpdate ends the call, and lets its update begin again with a read.
-	restartUpdate
 )
 
 type retryDecision struct {
@@ -86,8 +82,6 @@ type retryDecision struct {
 func decideRetry(state retryState, failure failedAttempt) retryDecision {
 	action := retryAnyNode
 	switch {
-	case state.pinned && state.restartable:
-		action = restartUpdate
 	case state.pinned && failure.unreachable():
 		action = giveUp
 	case state.pinned:

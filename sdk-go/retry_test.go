@@ -14,11 +14,9 @@ func TestDecideRetry(t *testing.T) {
 		queueFull  = failedAttempt{reason: ReasonOverloaded}
 		overloaded = failedAttempt{reason: ReasonOverloaded, sent: true, retryAfter: 700 * ms}
 		denied     = failedAttempt{reason: ReasonTokenUnknown}
-		defect     = failedAttempt{reason: ReasonInternal, sent: true}
 		novel      = failedAttempt{reason: "NOT_INVENTED_YET", sent: true}
 
-		pinned      = retryState{pinned: true}
-		restartable = retryState{pinned: true, restartable: true}
+		pinned = retryState{pinned: true}
 	)
 	now := func(action retryAction) retryDecision { return retryDecision{action: action} }
 	after := func(delay time.Duration, action retryAction) retryDecision {
@@ -36,14 +34,11 @@ func TestDecideRetry(t *testing.T) {
 		{"a full queue costs a retry", retryState{}, queueFull, after(10*ms, retryAnyNode)},
 		{"a refused token is final", retryState{}, denied, now(giveUp)},
 		{"an unknown reason is final", retryState{}, novel, now(giveUp)},
+		{"a defect of the node is final", retryState{}, failedAttempt{reason: ReasonInternal, sent: true}, now(giveUp)},
 
 		{"a pinned write returns to its node", pinned, lost, after(10*ms, retrySameNode)},
 		{"a pinned write stays pinned after a refusal", pinned, overloaded, after(700*ms, retrySameNode)},
 		{"a pinned write ends with its node", pinned, down, now(giveUp)},
-		{"a harmless update restarts", restartable, lost, after(10*ms, restartUpdate)},
-		{"a harmless update outlives its node", restartable, down, now(restartUpdate)},
-		{"a defect ends even a harmless update", restartable, defect, now(giveUp)},
-		{"an unapplied write needs no restart", retryState{restartable: true}, down, now(retryAnyNode)},
 
 		{"the delay doubles", retryState{failures: 4}, lost, after(80*ms, retryAnyNode)},
 		{"the fifth failure is final", retryState{failures: 5}, lost, now(giveUp)},

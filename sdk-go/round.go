@@ -87,9 +87,10 @@ func (r *round) await(ctx context.Context, alarm <-chan struct{}, delay time.Dur
 		case <-timer.C:
 		}
 		alarm = nil
-		if !time.Now().Before(c.deadline) || r.look() == leave {
+		if !time.Now().Before(c.deadline) {
 			return r.abandon(nil)
 		}
+		r.look()
 		timer.Reset(r.untilNextLook())
 	}
 	return r.failure
@@ -178,25 +179,18 @@ func (r *round) abandon(cause *Error) outcome {
 	return r.failure
 }
 
-type verdict bool
-
-const (
-	stay  verdict = false
-	leave verdict = true
-)
-
 // look moves or hedges the attempts if their node ails, as far as that is safe.
-func (r *round) look() verdict {
+func (r *round) look() {
 	c, now := r.call, time.Now()
 	if c.pinnedTo != nil || now.Sub(r.began) < pingAfter {
-		return stay
+		return
 	}
 	if r.hedge.isUnsent() {
 		r.hedge = r.moved(r.hedge)
 	}
 	if r.first.isUnsent() {
 		r.first = r.moved(r.first)
-		return stay
+		return
 	}
 	if a := r.replaceable(); a != nil && !now.Before(c.stuckFrom(a)) {
 		better := c.betterNode(a, r.first)
@@ -205,7 +199,7 @@ func (r *round) look() verdict {
 		if eligible && (r.first == nil || better != r.first.node) {
 			r.sendHedge(better, a)
 		}
-		return stay
+		return
 	}
 	if r.first != nil {
 		// The time in a queue does not count, since no node could work on the attempt then.
@@ -213,21 +207,16 @@ func (r *round) look() verdict {
 	}
 	hedges, repeats := c.mayHedge(), !r.repeatAt.IsZero() && !now.Before(r.repeatAt)
 	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {
-		return stay
+		return
 	}
 	better := c.betterNode(r.first, nil)
 	if better == nil && c.isQuickRead() && !now.Before(r.patientUntil) {
 		// A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
 		better = c.untriedOwner(r.first.node)
 	}
-	switch {
-	case better == nil || c.tried[better].count > 0 && !repeats:
-	case hedges || c.mayRepeatWhileOpen():
+	if better != nil && (c.tried[better].count == 0 || repeats) && (hedges || c.mayRepeatWhileOpen()) {
 		r.sendHedge(better, nil)
-	case c.client.budget.available() && c.terms.canRestart():
-		return leave
 	}
-	return stay
 }
 
 // replaceable returns the newest attempt of a hedged call, if it is at a node and may be given up for another
@@ -313,7 +302,7 @@ func (r *round) untilNextLook() time.Duration {
 	case c.isQuickRead() && now.Before(r.patientUntil):
 		delay = min(delay, r.patientUntil.Sub(now))
 	case c.mayHedge():
-	case !c.mayRepeatWhileOpen() && c.terms.restartable == nil:
+	case !c.mayRepeatWhileOpen():
 		return left
 	case now.Before(r.patientUntil):
 		delay = r.patientUntil.Sub(now)

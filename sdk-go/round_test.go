@@ -83,15 +83,9 @@ func TestAnUpdateAtANodeThatLimpsAfterItsRead(t *testing.T) {
 		return err
 	}
 	constant := func(string) string { return "value" }
-	t.Run("restarts if it is harmless", func(t *testing.T) {
+	t.Run("waits, since its write could return as a sibling", func(t *testing.T) {
 		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
-			noError(t, limpAfterRead(f, typeSiblings, constant))
-			f.expectSeen("0", "0#1", "1", "1#1")
-		})
-	})
-	t.Run("waits if it is not", func(t *testing.T) {
-		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
-			expectUnknown(t, limpAfterRead(f, typeSiblings, func(old string) string { return old + "x" }), ReasonDeadline)
+			expectUnknown(t, limpAfterRead(f, typeSiblings, constant), ReasonDeadline)
 			f.expectSeen("0", "0#1")
 		})
 	})

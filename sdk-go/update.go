@@ -1,13 +1,9 @@
 package quorate
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
-	"reflect"
-	"sync"
 	"time"
 
 	"quorate.dev/sdk-go/internal/kvpb"
@@ -34,9 +30,8 @@ const (
 // The function gets the zero value for an absent key, and may run several times. It can return
 // [ErrDelete] to delete the key. Any other error ends the update, and is returned as it is.
 //
-// If a node fails during the write, the update continues through another node where that does no
-// harm: for sets, maps and counters, and if a second run of the function and the resolver would leave
-// the result unchanged. Otherwise it fails with [Error.OutcomeUnknown].
+// Once a write of siblings may have been applied, it goes only to the same node, as a put does. If that node
+// fails, so does the update, with [Error.OutcomeUnknown]. Only that of a set, map or counter goes to any node.
 func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (result T, err error) {
 	if len(b.options.Context) > 0 {
 		return result, invalidRequest(key,
@@ -58,7 +53,7 @@ func (b Bucket[T]) update(ctx context.Context, key string, change func(T) (T, er
 	response, err := b.inLane(ctx, OperationGet, key, nil, u.run)
 	if err != nil {
 		var zero T
-		return zero, nil, cmp.Or(u.unsettled, err)
+		return zero, nil, err
 	}
 	return u.result, response, nil
 }
@@ -70,14 +65,11 @@ type updater[T any] struct {
 	change func(T) (T, error)
 
 	result T
-	// unsettled is the failure of an earlier write that may have been applied. If the update fails,
-	// the caller must hear of that write.
-	unsettled error
 }
 
 func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
 	b := u.bucket
-	for round := 1; ; {
+	for round := 1; ; round++ {
 		seen, err := b.read(ctx, u.key, b.getRequest(u.key), retryTerms{persistent: true})
 		if err != nil {
 			return nil, err
@@ -99,19 +91,10 @@ func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
 			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report.decode()}, nil
 		}
 
-		write := b.newCall(u.key, b.writeRequest(m), retryTerms{
-			idempotent:  b.codec.merges() || m.deletes,
-			persistent:  true,
-			restartable: sync.OnceValue(func() bool { return u.harmlessTwice(m.value) }),
-		})
-		response, err := run[writeResponse](ctx, &write)
+		// Two deletions of what the update has read leave what one leaves.
+		response, err := b.send(ctx, b.writeRequest(m), retryTerms{idempotent: b.codec.merges() || m.deletes, persistent: true})
 		outdated := refused(err, ReasonTooManySiblings, ReasonContextInvalid, ReasonPreconditionFailed)
-		switch {
-		case write.restart:
-			u.unsettled = cmp.Or(u.unsettled, err)
-		case err == nil && mergeOnly, outdated && round < maxUpdateRounds:
-			round++
-		default:
+		if again := err == nil && mergeOnly || outdated && round < maxUpdateRounds; !again {
 			return response, err
 		}
 	}
@@ -185,26 +168,4 @@ func (u *updater[T]) apply(seen Versioned[T], change func(T) (T, error)) (T, []b
 		return zero, nil, keyError(u.key, ReasonCodecFailed, err)
 	}
 	return value, data, nil
-}
-
-// harmlessTwice reports whether a written value stays the same if the update runs again. The second
-// run either reads that value and changes it again, or misses it and adds an equal sibling.
-func (u *updater[T]) harmlessTwice(written []byte) bool {
-	holding := func(copies int) Versioned[T] {
-		v := Versioned[T]{codec: u.bucket.codec}
-		for range copies {
-			v.siblings = append(v.siblings, &kvpb.Sibling{Value: bytes.Clone(written)})
-		}
-		return v
-	}
-	value, err := holding(1).Value()
-	if err != nil {
-		return false
-	}
-	changedAgain, _, err := u.apply(holding(1), u.change)
-	if err != nil || !reflect.DeepEqual(value, changedAgain) {
-		return false
-	}
-	resolved, err := holding(2).Value()
-	return err == nil && reflect.DeepEqual(value, resolved)
 }

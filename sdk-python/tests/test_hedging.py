@@ -204,12 +204,13 @@ class HedgeTest(VirtualTestCase):
             self.assertAlmostEqual(await self.seconds_of(write()), 0.51, delta=0.01)
             self.assertEqual(self.attempts(), [1, 2])
 
-    async def test_a_harmless_update_starts_over_after_half_a_second(self) -> None:
+    async def test_an_update_of_siblings_waits_for_its_node(self) -> None:
         await self.connected()
         self.later(0.0008, self.a.freeze)
-        bucket = self.client.bucket("default", quorate.text_codec(quorate.latest))
-        self.assertAlmostEqual(await self.seconds_of(bucket.update("key", lambda _: "v")), 0.52, delta=0.02)
-        self.assertEqual([type(request).__name__ for request in self.b.requests], ["GetRequest", "PutRequest"])
+        with self.assertRaises(quorate.QuorateError) as raised:
+            await self.client.bucket("default", quorate.text_codec(quorate.latest)).update("key", lambda _: "v")
+        self.assertTrue(raised.exception.outcome_unknown)
+        self.assertEqual(self.counts(), [2, 0, 0])
 
     async def test_a_lease_of_two_seconds_survives_a_frozen_or_cut_first_owner(self) -> None:
         def cut() -> None:

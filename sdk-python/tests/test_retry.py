@@ -4,7 +4,7 @@ import unittest
 
 from quorate._retry import NOTHING_WRITTEN, RETRYABLE, Decision, Failure, Next, RetryBudget, Situation, decide
 
-FIRST = Situation(failures=1, seconds_left=5, has_budget=True, persistent=False, pinned=False, at_owner=True, can_start_over=False)
+FIRST = Situation(failures=1, seconds_left=5, has_budget=True, persistent=False, pinned=False, at_owner=True)
 LOST = Failure("CONNECTION_LOST")
 UNREACHABLE = Failure("CONNECT_FAILED", sent=False)
 FAIL = Decision(Next.FAIL)
@@ -37,9 +37,6 @@ class RetryTest(unittest.TestCase):
             ({"pinned": True}, Failure("NODE_DRAINING"), retry(Next.SAME_BOOT)),
             ({"pinned": True}, UNREACHABLE, FAIL),
             ({"pinned": True, "at_owner": False}, LOST, FAIL),
-            ({"pinned": True, "can_start_over": True}, LOST, retry(Next.START_OVER)),
-            ({"pinned": True, "can_start_over": True}, UNREACHABLE, Decision(Next.START_OVER)),
-            ({"pinned": True, "can_start_over": True}, Failure("INTERNAL"), FAIL),
         ]
         for changes, failure, expected in table:
             with self.subTest(failure, **changes):

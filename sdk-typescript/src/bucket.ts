@@ -143,9 +143,8 @@ export class Bucket<T, K extends Key = string> {
    * siblings it is not: the resolver `latest` loses concurrent updates by other clients, and only `keepTtl` keeps the
    * expiry. Other types refuse it.
    *
-   * If a node fails during the write, the update goes on through another one where that does no harm: for sets, maps
-   * and counters, and if the function and the resolver leave the new value as it is. Otherwise it fails with
-   * `outcomeUnknown`.
+   * Once a write of siblings may have been applied, it goes only to the same node, as a put does. If that node fails,
+   * so does the update, with `outcomeUnknown`. Only that of a set, map or counter goes to any node.
    *
    * @param change Gets undefined for an absent key, and returns the new value or DELETE. It may run several times.
    * @example

@@ -57,10 +57,6 @@ export interface RetryRules {
   readonly idempotent?: boolean;
   /** The write's context comes from a read of an absent key, so it names no version. */
   readonly createsKey?: boolean;
-  /** Returns whether the update that makes this write can safely begin again. */
-  readonly restartable?: () => boolean;
-  /** Is called before the call fails in order that its update begins again. */
-  readonly onRestart?: () => void;
 }
 
 interface NodeAttempt extends Attempt {
@@ -281,7 +277,7 @@ export class Call<R extends Request> {
       replaceable: attempt === this.newest && !this.concluded,
       hasBudget: host.budget.available,
     });
-    if (action === 'wait' || (action === 'restart-update' && !this.rules.restartable)) return;
+    if (action === 'wait') return;
 
     const better = this.alternativeTo(attempt, waitedMillis);
     if (!better || attempt.ended || this.waitsFor(better)) return;
@@ -297,8 +293,6 @@ export class Call<R extends Request> {
       this.recordFailure(attempt, unanswered(attempt.node));
       this.spendBudget();
       this.send(better);
-    } else if (action === 'restart-update') {
-      if (this.isRestartable()) attempt.end(unanswered(attempt.node));
     } else if (better === attempt.node || !route.hasTried(better)) {
       this.hedged = true;
       this.spendBudget();
@@ -328,10 +322,6 @@ export class Call<R extends Request> {
   private mayRepeatAnywhere(): boolean {
     const type = this.host.ring.typeOf(this.scope.bucket);
     return this.rules.idempotent === true || type === 'latest' || type === 'set' || type === 'linearizable';
-  }
-
-  private isRestartable(): boolean {
-    return this.rules.restartable?.() ?? false;
   }
 
   private recordFailure({ node, boot }: NodeAttempt, error: QuorateError): Failure {
@@ -370,7 +360,6 @@ export class Call<R extends Request> {
     this.redirected ||= redirect;
     const situation = {
       pinned,
-      restartable: pinned && this.isRestartable(),
       persistent: this.rules.persistent ?? false,
       earlierFailures: this.failures,
       millisLeft: this.scope.deadline - performance.now(),
@@ -392,9 +381,6 @@ export class Call<R extends Request> {
         case 'same-boot':
           // A node that does not own the key forwards the write, and may choose another coordinator this time.
           return this.proceed(route.owners(host.ring).includes(failed) ? failed : undefined);
-        case 'restart-update':
-          this.rules.onRestart?.();
-          return this.proceed(undefined);
       }
     });
   }

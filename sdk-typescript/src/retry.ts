@@ -23,8 +23,6 @@ export interface Failure {
 /** The state of a call after a failed attempt. */
 export interface Situation {
   readonly pinned: boolean;
-  /** Whether the call is the write of an update that can safely begin again with its read. */
-  readonly restartable: boolean;
   /** Whether the call goes on until its deadline, however often it fails. */
   readonly persistent: boolean;
   /** The failures before this one. Unreachable nodes and redirects do not count. */
@@ -36,7 +34,7 @@ export interface Situation {
 export type Decision =
   | { readonly next: 'fail'; readonly budgetExhausted: boolean }
   | {
-      readonly next: 'any-node' | 'same-boot' | 'restart-update';
+      readonly next: 'any-node' | 'same-boot';
       readonly delayMillis: number;
       readonly costsBudget: boolean;
     };
@@ -61,8 +59,7 @@ export function isLocalRefusal(reason: string): boolean {
 }
 
 export function decide(situation: Situation, failure: Failure): Decision {
-  const whenPinned = situation.restartable ? 'restart-update' : 'same-boot';
-  const next = situation.pinned ? whenPinned : 'any-node';
+  const next = situation.pinned ? 'same-boot' : 'any-node';
   if (isUnreachable(failure) || failure.redirect) {
     // The attempt put no load on the cluster, so the next one is immediate and free.
     return next === 'same-boot' ? FAIL : { next, delayMillis: 0, costsBudget: false };
@@ -83,7 +80,7 @@ export type Repetition =
   | 'harmless'
   /** The first attempt may be applied after the second, and undo the caller's next write. */
   | 'may-undo'
-  /** The other node would apply it again. At most, its update can begin anew. */
+  /** The other node would apply it again. */
   | 'applies-twice'
   /** The other node can only confirm the first attempt. This holds for all other linearizable writes. */
   | 'only-confirms';
@@ -104,11 +101,11 @@ export interface Wait {
 }
 
 /**
- * Returns what the call does if it finds a better node. A move withdraws the attempt, a hedge leaves it open, and a
- * restart gives it up if the call belongs to an update that can safely begin again. A hedge is itself given up and
- * replaced, because with five owners it can meet a second ailing node while a majority is fit.
+ * Returns what the call does if it finds a better node. A move withdraws the attempt, and a hedge leaves it open. A
+ * hedge is itself given up and replaced, because with five owners it can meet a second ailing node while a majority is
+ * fit.
  */
-export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'replace' | 'restart-update' {
+export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'replace' {
   if (wait.pinned) return 'wait';
   if (!wait.sent) return 'move';
   if (!wait.hasBudget) return 'wait';
@@ -121,7 +118,6 @@ export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'replace' | 'res
     case 'may-undo':
       return overdue ? 'hedge' : 'wait';
     case 'applies-twice':
-      return overdue ? 'restart-update' : 'wait';
     case 'only-confirms':
       return 'wait';
   }

@@ -228,6 +228,7 @@ void test('a signal ends both attempts, with an unknown outcome', async (context
 type Write = (bucket: Bucket<string>) => Promise<unknown>;
 const NEVER_REPEATED: [string, string, Write][] = [
   ['a put of siblings', 'default', (notes) => notes.put('key', 'value', IF_CURRENT)],
+  ['an update of siblings', 'default', (notes) => notes.update('key', () => 'value')],
   ['an increment of a counter', 'views', (views) => views.increment('key')],
   ['a plain linearizable put', 'names', (names) => names.put('key', 'value')],
   ['a linearizable put with a carried context', 'names', (names) => names.put('written', 'value')],
@@ -240,7 +241,7 @@ for (const [name, bucketName, write] of NEVER_REPEATED) {
     const { a, session, bucket, pass, first } = await cluster(context);
     await bucket('names').put('written', 'before');
     a.on('batch', () => 'get' in a.operations.at(-1)! || a.freeze());
-    const call = write(bucket(bucketName));
+    const call = write(bucket(bucketName, { ...text, resolve: latest }));
     await until(() => a.frozen);
     await pass(1000);
     assert.deepEqual([first.responsive, session.counters.retries], [false, 0]);
@@ -252,13 +253,12 @@ for (const [name, bucketName, write] of NEVER_REPEATED) {
 const REPEATED_LATE: [string, string, Write][] = [
   ['a latest value', 'profiles', (profiles) => profiles.put('key', 'value')],
   ['an add to a set', 'carts', (carts) => carts.add('key', ['book'])],
-  ['a harmless update', 'default', (notes) => notes.update('key', () => 'value')],
 ];
 for (const [name, bucketName, write] of REPEATED_LATE) {
   void test(`${name} goes to another node only after 500 ms`, async (context) => {
     const { a, b, session, bucket, pass } = await cluster(context);
     a.on('batch', () => 'get' in a.operations.at(-1)! || a.freeze());
-    const call = write(bucket(bucketName, { ...text, resolve: latest }));
+    const call = write(bucket(bucketName));
     await until(() => a.frozen);
     await pass(500);
     assert.equal(session.counters.retries, 0);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type EventEmitter, once } from 'node:events';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -82,16 +82,4 @@ void test('connections use the last good certificate while its file is being rep
     credentials.openChannel(address).close();
     assert.equal(String(create.mock.calls.at(-1)?.arguments[0]?.cert), pem('second'));
   }
-});
-
-void test('an update reports its lost write even if its function throws afterwards', async (context) => {
-  const { node, bucket, writes } = await connected(context);
-  node.on('batch', (stream: EventEmitter) => {
-    if (writes.length === 0 || node.siblings.length > 0) return;
-    node.siblings = [{ value: Buffer.from('2') }];
-    stream.emit('error', new Error('the answer is lost'));
-  });
-  const cause = new Error('unexpected value');
-  const update = bucket.update('key', (old) => (old === 2 ? assert.fail(cause) : 1));
-  await assert.rejects(update, { outcomeUnknown: true, cause });
 });

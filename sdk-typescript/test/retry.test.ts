@@ -13,14 +13,12 @@ import {
 
 const FIRST: Situation = {
   pinned: false,
-  restartable: false,
   persistent: false,
   earlierFailures: 0,
   millisLeft: 5000,
   hasBudget: true,
 };
 const PINNED = { pinned: true };
-const RESTARTABLE = { pinned: true, restartable: true };
 
 const sent = (reason: string, retryAfterMillis = 0): Failure => ({ reason, sent: true, retryAfterMillis });
 const unsent = (reason: string): Failure => ({ reason, sent: false, retryAfterMillis: 0 });
@@ -50,10 +48,6 @@ const DECISIONS: [string, Partial<Situation>, Failure, Decision][] = [
   ['a pinned write returns to its coordinator', PINNED, sent('CONNECTION_LOST'), after(10, 'same-boot')],
   ['a pinned write stays pinned after a clear refusal', PINNED, sent('NODE_DRAINING'), after(10, 'same-boot')],
   ['a pinned write fails if its coordinator is gone', PINNED, unsent('CONNECT_FAILED'), FAIL],
-  ['a harmless update begins again', RESTARTABLE, sent('DEADLINE'), after(10, 'restart-update')],
-  ['it does so at once if its coordinator is gone', RESTARTABLE, unsent('CONNECT_FAILED'), free('restart-update')],
-  ['it does not after a defect of the node', RESTARTABLE, sent('INTERNAL'), FAIL],
-  ['a write that was not applied needs no restart', { restartable: true }, sent('OVERLOADED'), after(10)],
 ];
 for (const [name, situation, failure, expected] of DECISIONS) {
   void test(name, () => assert.deepEqual(decide({ ...FIRST, ...situation }, failure), expected));
@@ -90,7 +84,7 @@ const WAITS: [string, Partial<Wait>, ReturnType<typeof remedy>][] = [
   ['a write that may undo the next one waits', { repetition: 'may-undo', waitedMillis: 500 }, 'wait'],
   ['it is repeated after 500 ms', { repetition: 'may-undo', ...OVERDUE }, 'hedge'],
   ['a write that would be applied twice waits', { repetition: 'applies-twice' }, 'wait'],
-  ['its update may begin again after 500 ms', { repetition: 'applies-twice', ...OVERDUE }, 'restart-update'],
+  ['it still does after 500 ms', { repetition: 'applies-twice', ...OVERDUE }, 'wait'],
   ['a write that others can only confirm waits', { repetition: 'only-confirms', ...OVERDUE }, 'wait'],
   ['any unsent call moves', { sent: false, repetition: 'applies-twice', hedged: true, hasBudget: false }, 'move'],
   ['a pinned write never moves', { ...PINNED, sent: false }, 'wait'],

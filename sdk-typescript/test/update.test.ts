@@ -25,10 +25,10 @@ void test('the write of a counter goes on as it is at another owner', async (con
   );
 });
 
-void test('an update that would do harm twice stays at its node, and does not begin again', async (context) => {
+void test('an update of siblings stays at the node that may have applied it', async (context) => {
   const { a, bucket, received } = await cluster(context);
   a.plan = ['', 'QUORUM_NOT_MET'];
-  await bucket('default', LATEST).update('key', (old = '') => `${old}x`);
+  await bucket('default', LATEST).update('key', () => 'x');
   assert.deepEqual([received(), a.writes[0]?.options.attempt], [[3, 0, 0], 2]);
 });
 

@@ -107,8 +107,8 @@ class Bucket(Generic[T]):
         `change` gets None for an absent key, and deletes the key by returning DELETE. It may run several times. It runs on the client's
         thread, so it must neither block nor call a client.
 
-        If a node fails meanwhile, the update goes on through another one where that does no harm: for sets, maps and counters, and if
-        `change` and the resolver leave the result as it is. Otherwise it fails with `outcome_unknown`.
+        Once a write of siblings may have been applied, it goes only to the same node, as a put does. If that node fails, so does the
+        update, with `outcome_unknown`. Only that of a set, map or counter goes to any node.
 
         Example:
             balance = accounts.update("alice", lambda balance: (balance or 0) * 2)

@@ -4,7 +4,6 @@ import asyncio
 import math
 import os
 import time
-from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
@@ -54,7 +53,6 @@ class Retries:
     persistent: bool = False  #: Only the deadline and the budget limit the attempts.
     idempotent: bool = False  #: Applying the write twice does no harm, so it may always go to any node.
     creates: bool = False  #: The write's context is that of an absent key, and so names no version.
-    can_start_over: Callable[[], bool] = lambda: False  #: This tells whether the write's update may begin again instead.
 
 
 DEFAULT_RETRIES = Retries()
@@ -75,7 +73,6 @@ class Call(Generic[Response]):
         self.encoded = request.SerializeToString()
         self.tried: list[Node] = []
         self.answered_by: Node | None = None
-        self.start_over = False  #: The call has failed so that its update begins again.
         self._request = request
         self._retries = retries
         self._unreachable: tuple[Node, ...] = ()
@@ -191,9 +188,6 @@ class Call(Generic[Response]):
             self._spend_budget(router)
             return better
         if isinstance(self._request, _WRITES):
-            if not self._may_repeat_anywhere(router):
-                attempt.end(_no_answer(node))  # The update starts over.
-                return None
             self._count_attempt(self._request)
         self._spend_budget(router)
         self._hedged = node, attempt
@@ -214,7 +208,7 @@ class Call(Generic[Response]):
             compares = isinstance(request, pb.PutRequest | pb.DeleteRequest) and request.context and not request.options.carried
             return if_harmless if compares and not request.options.if_absent and not self._retries.creates else math.inf
         # A hedge with a window is given up too, since the earlier attempt can no longer end the call.
-        if (attempt.until or not self._was_hedged()) and (self._may_repeat_anywhere(router) or self._retries.can_start_over()):
+        if (attempt.until or not self._was_hedged()) and self._may_repeat_anywhere(router):
             # A first attempt that is only slow could undo the caller's next write, so the node gets much more time.
             return min(PATIENCE_SECONDS + attempt.extra_millis / 1000, (attempt.deadline - attempt.since) / 2)
         return math.inf
@@ -300,15 +294,13 @@ class Call(Generic[Response]):
         return node.address in router.state.ring.owners(self.target.bucket, self.target.key)
 
     def _situation(self, router: Router, node: Node, failure: Failure) -> Situation:
-        pinned = self._only_boot is not None
         return Situation(
             failures=self._failures,
             seconds_left=self.target.deadline - time.monotonic(),
             has_budget=router.state.budget.allows_retry_after(failure),
             persistent=self._retries.persistent,
-            pinned=pinned,
+            pinned=self._only_boot is not None,
             at_owner=self._is_owner(router, node),
-            can_start_over=pinned and self._retries.can_start_over(),
         )
 
     async def _carry_out(self, router: Router, failed: Node, decision: Decision) -> Node | None:
@@ -327,8 +319,6 @@ class Call(Generic[Response]):
             case Next.SAME_BOOT:
                 # The ring may have changed during the delay.
                 return failed if self._is_owner(router, failed) else None
-            case Next.START_OVER:
-                self.start_over = True
             case Next.OUT_OF_BUDGET:
                 router.state.client.counters["retries_refused"] += 1
         return None

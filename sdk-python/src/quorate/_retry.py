@@ -89,7 +89,6 @@ class Situation:
     persistent: bool  #: Only the deadline and the budget limit the attempts.
     pinned: bool  #: The call is a write that may have been applied, and must not be applied twice.
     at_owner: bool  #: The node of the failed attempt owns the key.
-    can_start_over: bool  #: The call is the write of an update that does no harm if it is made twice.
 
 
 class Next(enum.Enum):
@@ -99,7 +98,6 @@ class Next(enum.Enum):
     OUT_OF_BUDGET = enum.auto()  #: The call fails only because the client has made too many retries.
     ANY_NODE = enum.auto()
     SAME_BOOT = enum.auto()
-    START_OVER = enum.auto()  #: The update begins again with its read.
 
 
 @dataclass(frozen=True)
@@ -129,8 +127,6 @@ def decide(situation: Situation, failure: Failure) -> Decision:
 def _safe_step(situation: Situation, failure: Failure) -> Next:
     if not situation.pinned:
         return Next.ANY_NODE
-    if situation.can_start_over:
-        return Next.START_OVER
     # A node that does not own the key forwards the write, and might choose another owner the second time.
     if failure.unreachable or not situation.at_owner:
         return Next.FAIL

@@ -3,7 +3,6 @@
 import asyncio
 import dataclasses
 import enum
-import functools
 import inspect
 import random
 import time
@@ -11,7 +10,7 @@ from collections.abc import Callable
 from typing import Generic, NamedTuple, cast
 
 from . import _messages as pb
-from ._call import IDEMPOTENT, PERSISTENT, Call, Retries, Target
+from ._call import IDEMPOTENT, PERSISTENT, Retries, Target
 from ._codecs import COUNTER, Codec, Merged, T, decode, encode
 from ._errors import QuorateError, refused
 from ._options import Options
@@ -51,13 +50,10 @@ class Update(Generic[T]):
         self._target = target
         self._codec = codec
         self._atomic = False
-        self._last_write: Call[WriteResponse] | None = None
 
     async def run(self, change: Change[T]) -> Updated[T]:
-        unsettled: QuorateError | None = None
         rounds = 1
         while True:
-            self._last_write = None
             try:
                 seen, bucket_type = await read_for(UPDATE, self._session, get_call(self._target, PERSISTENT))
                 if bucket_type is BucketType.LINEARIZABLE:
@@ -67,16 +63,8 @@ class Update(Generic[T]):
                 # The function should see all siblings, so this round only merges those that fit into one answer.
                 await self._replace(seen, _unchanged)
             except QuorateError as error:
-                if self._must_start_over():
-                    unsettled = unsettled or error
-                    continue
                 if error.outcome_unknown or error.reason not in _CURED_BY_READING_AGAIN or rounds == MAX_ROUNDS:
-                    raise (unsettled or error) from error.__cause__
-            except Exception as error:
-                # The failure of the function must not hide that an earlier round may have written.
-                if unsettled:
-                    raise unsettled from error
-                raise
+                    raise
             rounds += 1
         return await self._compare_and_set(seen, change)
 
@@ -103,9 +91,6 @@ class Update(Generic[T]):
             longest_pause = min(2 * longest_pause, MAX_PAUSE_SECONDS)
             seen = await self._session.run(get_call(self._target, PERSISTENT))
 
-    def _must_start_over(self) -> bool:
-        return self._last_write is not None and self._last_write.start_over
-
     async def _replace(self, seen: pb.GetResponse, change: Change[T]) -> Updated[T]:
         target = self._target
         siblings = oldest_first(seen.siblings)
@@ -124,17 +109,10 @@ class Update(Generic[T]):
             return Updated(value, await self._write_watching_the_writer(request, siblings))
         if self._atomic:
             return Updated(value, await self._write(request, Retries(persistent=True, creates=not siblings)))
-        return Updated(value, await self._write(request, self._retries(change, stored)))
-
-    def _retries(self, change: Change[T], stored: bytes) -> Retries:
-        codec = self._codec
-        if isinstance(codec, Merged):
-            return IDEMPOTENT
-        return Retries(persistent=True, can_start_over=functools.cache(lambda: _is_harmless_twice(codec, change, stored)))
+        return Updated(value, await self._write(request, IDEMPOTENT if isinstance(self._codec, Merged) else PERSISTENT))
 
     async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
-        self._last_write = write_call(self._target, request, retries)
-        return await write(self._session, self._last_write)
+        return await write(self._session, write_call(self._target, request, retries))
 
     async def _write_watching_the_writer(self, request: pb.PutRequest, read: list[bytes]) -> WriteResponse:
         """Asks for the siblings of the write, which show whether another client has used the writer's name at the same time."""
@@ -160,15 +138,3 @@ def _apply(change: Change[T], current: T | None) -> T | Deletion:
 
 def _unchanged(value: T | None) -> T:
     return cast(T, value)
-
-
-def _is_harmless_twice(codec: Codec[T], change: Change[T], stored: bytes) -> bool:
-    """Whether the result of a change stays as it is if the change is made again, or if the key comes to hold it twice."""
-    if not codec.resolve:
-        return False
-    # Each use gets its own copy, because the resolver and the change may modify their arguments.
-    copy = functools.partial(codec.decode, stored)
-    try:
-        return copy() == codec.resolve([copy(), copy()]) == change(copy())
-    except Exception:
-        return False

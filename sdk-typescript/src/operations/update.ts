@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
 import { type AnyCodec, isMerged } from '../codecs.js';
 import { decodeValue, encodeReplacement, oldestFirst, resolveValue } from '../coding.js';
 import { Deletion } from '../deletion.js';
@@ -30,8 +29,6 @@ interface Updated<T> {
 
 /** Reads a key, changes its value, and writes it with the context of the read. */
 export class Update<T> {
-  /** Whether the last write failed in a way that lets the update begin again at another node. */
-  private restarting = false;
   private atomic = false;
 
   constructor(
@@ -51,11 +48,7 @@ export class Update<T> {
   }
 
   private async runRounds(change: Change<T>): Promise<Updated<T>> {
-    // Once a write may have been applied, the caller must learn that, whatever fails afterwards.
-    let uncertainFailure: QuorateError | undefined;
-    let round = 1;
-    while (true) {
-      this.restarting = false;
+    for (let round = 1; ; round++) {
       try {
         const { seen, type } = await this.store.readFor(UPDATE, this.scope, { persistent: true });
         this.atomic = type === 'linearizable';
@@ -64,16 +57,8 @@ export class Update<T> {
         // The change should see all siblings, so this round only merges those that fitted into the answer.
         await this.replace(seen, (merged) => merged as T);
       } catch (error) {
-        if (this.restarting) {
-          uncertainFailure ??= error as QuorateError;
-        } else if (this.atomic || round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) {
-          if (!uncertainFailure) throw error;
-          uncertainFailure.cause ??= error;
-          throw uncertainFailure;
-        }
+        if (this.atomic || round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) throw error;
       }
-      // The deadline and the retry budget bound the restarts.
-      if (!this.restarting) round++;
     }
   }
 
@@ -115,14 +100,7 @@ export class Update<T> {
 
     const encoded = encodeReplacement(codec, scope.key, value, { stored, writer: store.session.writer });
     const merges = isMerged(codec);
-    let stable: boolean | undefined;
-    const rules = {
-      persistent: true,
-      idempotent: merges,
-      createsKey: stored.length === 0,
-      restartable: () => (stable ??= this.isStable(change, encoded)),
-      onRestart: () => (this.restarting = true),
-    };
+    const rules = { persistent: true, idempotent: merges, createsKey: stored.length === 0 };
     const result = await store.write(scope, { value: encoded, context, replaced: siblings }, rules);
     return { value: merges ? decodeValue(codec, scope.key, encoded) : value, result };
   }
@@ -142,20 +120,5 @@ export class Update<T> {
       throw new TypeError('the function of an update must return the new value or DELETE, and must not be async');
     }
     return value;
-  }
-
-  /** Returns whether the new value stays the same if the change is made again, or if the key holds it twice. */
-  private isStable(change: Change<T>, encoded: Uint8Array): boolean {
-    const { codec } = this;
-    if (this.atomic || isMerged(codec) || !codec.resolve) return false;
-    // Each use gets its own copy, because the program's functions may modify their arguments.
-    const value = () => codec.decode(encoded);
-    try {
-      return (
-        isDeepStrictEqual(codec.resolve([value(), value()]), value()) && isDeepStrictEqual(change(value()), value())
-      );
-    } catch {
-      return false;
-    }
   }
 }

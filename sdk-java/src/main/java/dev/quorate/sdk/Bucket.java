@@ -239,13 +239,9 @@ public final class Bucket<T> {
      * <p>The change gets null for an absent key, and deletes by answering null; it may run several times
      * and so should do nothing else. It runs on the calling thread.
      *
-     * <p>When a node fails or falls silent before it has answered a write of siblings, all of this is done again through another node, if that does no
-     * harm: if the change leaves its own result as it is, and the bucket's resolver makes that result of two equal siblings. Adding an
-     * element to a set does so. The change may then take effect twice: what it does and another client undoes during the call can be done
-     * again.
+     * <p>Once a write of siblings may have been applied, it goes only to the same node, as a put does.
      *
-     * @throws QuorateException with {@code outcomeUnknown()} when the change may or may not have taken effect, and doing it again might do
-     *     harm
+     * @throws QuorateException with {@code outcomeUnknown()} when the change may or may not have taken effect
      */
     public Versioned<T> update(String key, UnaryOperator<@Nullable T> change) {
         return update(utf8(key), change, ReadOptions.DEFAULT, WriteOptions.DEFAULT);

@@ -50,8 +50,6 @@ abstract class Call<A> extends Exchange implements Runnable {
         RECONNECT,
         /** The delay before another attempt. */
         DELAY,
-        /** The program's word on whether another attempt may do harm. */
-        HARM,
         DONE
     }
 
@@ -141,10 +139,7 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** How long it waits before its first attempt. Set before it is submitted. */
     long pauseNanos;
 
-    /** Ended, perhaps applied, so that its update makes it anew. */
-    boolean leftToUpdate;
-
-    /** What the call's fate is to be decided for, while the program is asked or the hedge is open. */
+    /** What the call's fate is to be decided for, while the hedge is open. */
     @Nullable
     Failure undecided;
 
@@ -263,16 +258,6 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Null also for a bucket that the ring lacks: a node will say so. */
     final @Nullable TypeDemand unmetDemand() {
         return demand == null || placement == null || demand.isMetBy(placement.type()) ? null : demand;
-    }
-
-    /** Whether the program is being asked if duplicates do harm; the first call asks, {@link #allowsDuplicates} then has the answer. */
-    boolean awaitsWordOnDuplicates() {
-        return false;
-    }
-
-    /** Whether this is the write of an update that had better read again than send, at another node, what may have been replaced since. */
-    boolean isBetterMadeAnew() {
-        return false;
     }
 
     final void doublePatience() {

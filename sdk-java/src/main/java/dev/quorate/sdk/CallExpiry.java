@@ -81,7 +81,6 @@ final class CallExpiry {
             case REFRESH -> ", spent waiting for the present topology";
             case RECONNECT -> ", spent waiting for the coordinator to come back";
             case DELAY -> ", spent waiting to try again";
-            case HARM -> ", spent waiting for the function of the update";
             case NEW, DONE -> throw new IllegalStateException("a call in stage " + stage + " has no deadline");
         };
     }

@@ -530,9 +530,6 @@ final class Engine implements Cluster.Listener {
         }
         if (dropsRefusedContext(call, failure)) {
             dispatch(call);
-        } else if (call.uncertain != null && call.awaitsWordOnDuplicates()) {
-            call.stage = Call.Stage.HARM;
-            call.undecided = failure;
         } else {
             decide(call, failure);
         }
@@ -540,8 +537,7 @@ final class Engine implements Cluster.Listener {
 
     /** Whether the next attempt is immediate and free. That is bounded: once for each owner, or else once in the call. */
     private boolean isRedirected(Call<?> call, Failure failure) {
-        if (!RetryPolicy.isRedirect(failure)
-                || (call.uncertain != null && (call.awaitsWordOnDuplicates() || !call.allowsDuplicates()))) {
+        if (!RetryPolicy.isRedirect(failure) || (call.uncertain != null && !call.allowsDuplicates())) {
             return false;
         }
         Node next = cluster.choice().next(call);
@@ -588,20 +584,9 @@ final class Engine implements Cluster.Listener {
     private void resume(Call<?> call) {
         if (call.resumesAtSameBoot) {
             sendToSameBoot(call);
-        } else if (!leaveToUpdate(call)) {
+        } else {
             dispatch(call);
         }
-    }
-
-    /** Whether the call has ended instead of going to another node. */
-    boolean leaveToUpdate(Call<?> call) {
-        if (call.uncertain == null || !call.isBetterMadeAnew()) {
-            return false;
-        }
-        call.doublePatience();
-        call.leftToUpdate = true;
-        fail(call, call.failure());
-        return true;
     }
 
     private void sendToSameBoot(Call<?> call) {
@@ -651,8 +636,6 @@ final class Engine implements Cluster.Listener {
             slowAttempts.look(call, nowNanos);
         } else if (call.stage == Call.Stage.TOPOLOGY && nowNanos - call.startNanos >= call.deadlineNanos - nowNanos) {
             cluster.makeDoWithSeeds();
-        } else if (call.stage == Call.Stage.HARM && call.undecided != null && !call.awaitsWordOnDuplicates()) {
-            decide(call, call.undecided);
         }
     }
 

@@ -174,9 +174,7 @@ final class SlowAttempts {
             return;
         }
         giveUpAsUnknown(call, call, node, call.attemptStartNanos, nowNanos);
-        if (!engine.leaveToUpdate(call)) {
-            engine.send(call, other);
-        }
+        engine.send(call, other);
     }
 
     private void giveUpAsUnknown(Call<?> call, Exchange attempt, Node node, long sinceNanos, long nowNanos) {
@@ -203,7 +201,7 @@ final class SlowAttempts {
         }
         return call.type() == BucketType.LINEARIZABLE
                 ? !call.mayBeHedged() || call.hedge != null || (call.hedgeUnapplied && call.demand != TypeDemand.LEASE)
-                : call.awaitsWordOnDuplicates() || !call.allowsDuplicates();
+                : !call.allowsDuplicates();
     }
 
     private static Failure giveUp(Exchange attempt, Node node, long sinceNanos, long nowNanos) {

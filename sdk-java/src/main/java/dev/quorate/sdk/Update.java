@@ -15,13 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One read-resolve-modify-write. Holds the key's lane all the while, so that two updates in one client never see the same old value. What
  * other clients write meanwhile becomes a sibling, never lost; a node that refuses the write because of it is the reason for a new round.
- * So is a write that may have been applied, if a {@link Repetition} does no harm. Sent to another node as it is, it would bring back what
- * others have read and removed since; read again, it is at worst done twice.
+ * No round follows a write that may have been applied: that could appear later as a sibling, even after the caller has deleted the key.
  *
- * <p>In a linearizable bucket the write is a compare-and-set. Rounds go on until the deadline, and none follows a write that may have been applied.
+ * <p>In a linearizable bucket the write is a compare-and-set, and rounds go on until the deadline.
  */
 final class Update<T> {
-    /** Those after a write that may have been applied do not count: the deadline and the budget of retries bound them. */
     private static final int MAX_ROUNDS = 5;
 
     /** The bound of the random pause after a lost compare-and-set. It doubles six times. */
@@ -49,9 +47,6 @@ final class Update<T> {
 
     private volatile long roundStartNanos;
     private volatile @Nullable WriteCall<T> lastWrite;
-
-    /** The first failure after which the change may have been applied. */
-    private volatile @Nullable QuorateException unsettled;
 
     Update(
             Engine engine,
@@ -118,11 +113,7 @@ final class Update<T> {
     private Changed<T> change(int number, Versioned<T> seen, BucketType type) {
         atomic = type == BucketType.LINEARIZABLE || seen.version() != 0;
         onlyMerges = seen.isPartial() && number < MAX_ROUNDS;
-        return new Changed<>(seen, step().apply(seen.valueOrNull()));
-    }
-
-    private UnaryOperator<@Nullable T> step() {
-        return onlyMerges ? UnaryOperator.identity() : change;
+        return new Changed<>(seen, onlyMerges ? seen.valueOrNull() : change.apply(seen.valueOrNull()));
     }
 
     private CompletableFuture<Versioned<T>> write(Changed<T> changed, WriteLanes.Lane lane) {
@@ -143,7 +134,7 @@ final class Update<T> {
                 false,
                 engine.nanos(),
                 deadlineNanos);
-        write.repetition = atomic ? null : new Repetition<>(shape, step(), writing.allowDuplicates(), changeRunsOn);
+        write.ofUpdate = !atomic;
         write.keepExpiryOf(seen);
         write.persistent = true;
         write.lane = lane;
@@ -176,22 +167,13 @@ final class Update<T> {
         if (!(cause instanceof QuorateException known)) {
             return CompletableFuture.failedFuture(failure); // the program's own
         }
-        QuorateException earlier = unsettled;
         if (known.outcomeUnknown()) {
-            WriteCall<T> write = lastWrite;
-            if (write != null && write.leftToUpdate) {
-                write.leftToUpdate = false;
-                unsettled = earlier == null ? known : earlier;
-                return round(number, lane);
-            }
-        } else if (atomic
-                ? mayCompareAgain(known.reason(), number + 1)
-                : number < MAX_ROUNDS && mayTryAgain(known.reason())) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        if (atomic ? mayCompareAgain(known.reason(), number + 1) : number < MAX_ROUNDS && mayTryAgain(known.reason())) {
             return round(number + 1, lane);
-        } else if (earlier != null) {
-            earlier.addSuppressed(known); // nothing was written this time, and perhaps before
-            return CompletableFuture.failedFuture(earlier);
-        } else if (atomic && known.reason() == QuorateException.Reason.PRECONDITION_FAILED && !writing.ifAbsent()) {
+        }
+        if (atomic && known.reason() == QuorateException.Reason.PRECONDITION_FAILED && !writing.ifAbsent()) {
             return CompletableFuture.failedFuture(new QuorateException(
                     known.reason(),
                     "other writers changed the key during each try of this update; nothing was written; try again, or allow more time",

@@ -28,9 +28,8 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     private final WriteOptions options;
     private final dev.quorate.proto.kv.v1.WriteOptions.Builder wireOptions;
 
-    /** Null unless the write belongs to an update. Set before the call is submitted. */
-    @Nullable
-    Repetition<T> repetition;
+    /** Whether the write belongs to an update of siblings. Set before the call is submitted. */
+    boolean ofUpdate;
 
     /** The put is to keep the key's expiry, and no read has shown that yet. */
     private boolean needsExpiry;
@@ -214,25 +213,13 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     boolean allowsDuplicates() {
         // Two deletions of what an update has read leave what one leaves.
-        return options.allowDuplicates()
-                || type().repeatsAnywhere()
-                || (repetition != null && (encoded == null || repetition.isHarmless()));
+        return options.allowDuplicates() || type().repeatsAnywhere() || (ofUpdate && encoded == null);
     }
 
     // A version never returns, so at most one attempt finds the one that the context names. An absence can return.
     @Override
     boolean mayBeHedged() {
         return type() == BucketType.LINEARIZABLE && explicitContext != null && !requiresAbsence(0);
-    }
-
-    @Override
-    boolean awaitsWordOnDuplicates() {
-        return repetition != null && encoded != null && repetition.isAwaited(encoded);
-    }
-
-    @Override
-    boolean isBetterMadeAnew() {
-        return repetition != null && encoded != null && repetition.isHarmless();
     }
 
     /** Whether the write may go on as a new request, which it may once, if no attempt is open and none was applied. */
@@ -255,14 +242,14 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     }
 
     /**
-     * An update that creates a key may be sent to another node, which may hold it by then from the first attempt: the condition is the
+     * An update that creates a key and allows duplicates may be sent to another node, which may hold it by then from the first attempt: the condition is the
      * update's own and no longer holds, and what was read must do.
      */
     private boolean requiresAbsence(int possiblyApplied) {
         if (type() == BucketType.LINEARIZABLE) {
             return options.ifAbsent() || (explicitContext != null && explicitContext.isEmpty());
         }
-        return options.ifAbsent() && (possiblyApplied == 0 || repetition == null || !allowsDuplicates());
+        return options.ifAbsent() && (possiblyApplied == 0 || !ofUpdate || !allowsDuplicates());
     }
 
     // The attempt number counts attempts that may have been applied: it warns the coordinator, and a refused

@@ -47,7 +47,6 @@ final class PauseSkipper {
     private boolean waitsForATimer(Call<?> call) {
         return switch (call.stage) {
             case DELAY -> true;
-            case HARM -> !call.awaitsWordOnDuplicates();
             case NODE -> call.hedge == null && isTriedAgainInVain(call.node);
             case RECONNECT -> isTriedAgainInVain(call.pinnedNode);
             default -> false;

@@ -51,22 +51,10 @@ class UpdateThroughFailuresTest {
         return writes;
     }
 
-    /** Makes an update whose first write gets no answer, in a client with an attempt timeout of 50 ms. */
-    private static void addThroughSilence(
-            FakeCluster cluster, QuorateClient client, AtomicInteger writes, String element) {
-        CompletableFuture<?> update =
-                inBackground(() -> client.bucket("default", SETS, UNION).update("k", old -> with(old, element)));
-        ClientProbe probe = new ClientProbe(client);
-        cluster.nodes.forEach(probe::awaitGreeting);
-        probe.awaitCalls(1, call -> call.isWrite() && call.wasSent() && !call.awaitsWordOnDuplicates());
-        await().until(() -> writes.get() == 1);
-        cluster.time.advance(Duration.ofMillis(50));
-        update.join();
-    }
-
+    /** The first write could appear as a sibling when its node returns, also after a later delete. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aMergeIsRepeatedAtAnotherNodeWhenItsCoordinatorDies(boolean keyExists) throws Exception {
+    void anUpdateWhoseCoordinatorDiesHasAnUnknownOutcome(boolean keyExists) throws Exception {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.client()) {
             Bucket<SortedSet<String>> sets = client.bucket("default", SETS, UNION);
@@ -75,91 +63,27 @@ class UpdateThroughFailuresTest {
             }
             AtomicInteger writes = coordinatorDiesAtFirstWrite(cluster);
 
-            sets.update("k", old -> with(old, "b"));
-            sets.updateAsync("k", old -> with(old, "c")).join();
+            QuorateException failure =
+                    catchThrowableOfType(QuorateException.class, () -> sets.update("k", old -> with(old, "b")));
 
-            assertThat(writes).hasValue(3);
-            assertThat(sets.get("k").value())
-                    .isEqualTo(new TreeSet<>(keyExists ? List.of("a", "b", "c") : List.of("b", "c")));
+            assertThat(failure.outcomeUnknown()).isTrue();
+            assertThat(writes).hasValue(1);
         }
     }
 
     @Test
-    void aMergeGoesOnWhenItsCoordinatorFallsSilent() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(3);
-                QuorateClient client =
-                        cluster.builder().attemptTimeout(Duration.ofMillis(50)).build()) {
-            AtomicInteger writes = new AtomicInteger();
-            cluster.nodes.forEach(
-                    node -> node.reaction = request -> request.kind().equals("put") && writes.getAndIncrement() == 0
-                            ? new FakeNode.Reaction.Silence()
-                            : new FakeNode.Reaction.Serve());
-
-            addThroughSilence(cluster, client, writes, "a");
-
-            assertThat(writes).hasValue(2);
-        }
-    }
-
-    /**
-     * Alice's node applies her write and says nothing. By the time she gives it up, Bob has read what she wrote and removed what was there
-     * before: that must not come back with a repetition.
-     */
-    @Test
-    void whatOthersRemovedMeanwhileStaysRemoved() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(3);
-                QuorateClient bob = cluster.client()) {
-            Bucket<SortedSet<String>> ofBob = bob.bucket("default", SETS, UNION);
-            ofBob.put("k", new TreeSet<>(List.of("a")));
-            AtomicInteger writes = new AtomicInteger();
-            cluster.nodes.forEach(
-                    node -> node.reaction = request -> request.kind().equals("put") && writes.getAndIncrement() == 0
-                            ? new FakeNode.Reaction.ServeInSilence()
-                            : new FakeNode.Reaction.Serve());
-            RequestListener removal = new RequestListener() {
-                @Override
-                public void attemptFailed(Request request, QuorateException.Attempt attempt) {
-                    if (attempt.possiblyApplied()) {
-                        ofBob.update("k", old -> new TreeSet<>(old.tailSet("b")));
-                    }
-                }
-            };
-            try (QuorateClient alice = cluster.builder()
-                    .attemptTimeout(Duration.ofMillis(50))
-                    .listener(removal)
-                    .build()) {
-                addThroughSilence(cluster, alice, writes, "b");
-            }
-            assertThat(writes).hasValue(3);
-            assertThat(ofBob.get("k").value()).containsExactly("b");
-        }
-    }
-
-    /** A number that the resolver keeps and the change does not, and the other way round. */
-    @Test
-    void onlyWhatSurvivesBothItsChangeAndItsSiblingIsRepeated() throws Exception {
+    void theSameCoordinatorSettlesAnUpdateAfterABrokenConnection() throws Exception {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.client()) {
-            Bucket<Integer> largest = client.bucket("default", NUMBERS, Resolver.merging(Math::max));
-            Bucket<Integer> sums = client.bucket("default", NUMBERS, Resolver.merging(Integer::sum));
-            largest.put("k", 1);
+            AtomicInteger writes = new AtomicInteger();
+            cluster.nodes.forEach(
+                    node -> node.reaction = request -> request.kind().equals("put") && writes.getAndIncrement() == 0
+                            ? new FakeNode.Reaction.Break()
+                            : new FakeNode.Reaction.Serve());
 
-            AtomicInteger writes = coordinatorDiesAtFirstWrite(cluster);
-            assertThat(catchThrowableOfType(QuorateException.class, () -> largest.update("k", old -> old + 1))
-                            .outcomeUnknown())
-                    .isTrue();
-            assertThat(writes).hasValue(1);
+            client.bucket("default", SETS, UNION).update("k", old -> with(old, "a"));
 
-            writes = coordinatorDiesAtFirstWrite(cluster);
-            assertThat(catchThrowableOfType(QuorateException.class, () -> sums.update("k", old -> 7))
-                            .outcomeUnknown())
-                    .isTrue();
-            assertThat(writes).hasValue(1);
-
-            writes = coordinatorDiesAtFirstWrite(cluster);
-            largest.update("k", old -> 9);
-            assertThat(writes).hasValue(2);
-            assertThat(largest.get("k").value()).isEqualTo(9);
+            assertThat(cluster.nodes.stream().map(node -> node.count("put"))).containsExactlyInAnyOrder(2L, 0L, 0L);
         }
     }
 
@@ -173,58 +97,11 @@ class UpdateThroughFailuresTest {
             coordinatorDiesAtFirstWrite(cluster);
             numbers.update("count".getBytes(), old -> old == null ? 1 : old + 1, ReadOptions.DEFAULT, duplicates);
             assertThat(cluster.nodes.get(0).store.values("count")).containsExactly("1", "1");
-
-            coordinatorDiesAtFirstWrite(cluster);
-            numbers.update("constant".getBytes(), old -> 7, ReadOptions.DEFAULT, duplicates);
-            assertThat(cluster.nodes.get(0).store.values("constant")).containsExactly("7");
         }
     }
 
     @Test
-    void aRepetitionThatFailsDoesNotHideThatTheFirstWriteMayHaveBeenApplied() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(3);
-                QuorateClient client = cluster.client()) {
-            AtomicInteger writes = new AtomicInteger();
-            cluster.nodes.forEach(node -> node.reaction = request -> {
-                if (request.kind().equals("put")) {
-                    writes.incrementAndGet();
-                    return new FakeNode.Reaction.ServeThenBreak();
-                }
-                return writes.get() == 0
-                        ? new FakeNode.Reaction.Serve()
-                        : FakeNode.refuse(Code.INVALID_ARGUMENT, "QUORUM_INVALID");
-            });
-
-            QuorateException failure = catchThrowableOfType(
-                    QuorateException.class,
-                    () -> client.bucket("default", SETS, UNION).update("k", old -> with(old, "a")));
-
-            assertThat(writes).hasValue(1);
-            assertThat(failure.outcomeUnknown()).isTrue();
-            assertThat(failure.reason()).isEqualTo(QuorateException.Reason.CONNECTION_LOST);
-            assertThat(failure.getSuppressed()).hasSize(1);
-        }
-    }
-
-    /** Two siblings of one value would be counted twice. */
-    @Test
-    void aSumIsNotRepeated() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(3);
-                QuorateClient client = cluster.client()) {
-            AtomicInteger writes = coordinatorDiesAtFirstWrite(cluster);
-            Bucket<Integer> sums = client.bucket("default", NUMBERS, Resolver.merging(Integer::sum));
-
-            QuorateException failure = catchThrowableOfType(
-                    QuorateException.class, () -> sums.update("k", old -> old == null ? 1 : old + 1));
-
-            assertThat(failure.outcomeUnknown()).isTrue();
-            assertThat(writes).hasValue(1);
-            assertThat(sums.get("k").value()).isEqualTo(1);
-        }
-    }
-
-    @Test
-    void withoutAResolverOnlyADeletionIsRepeated() throws Exception {
+    void onlyADeletionIsRepeatedAtAnotherNode() throws Exception {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.client()) {
             Bucket<Integer> numbers = client.bucket("default", NUMBERS);

@@ -17,10 +17,11 @@ import javax.tools.ToolProvider;
  * @param work gets what is not cached
  */
 public record FormerSdks(Path folder, Path suite, Path work) {
-    /** These expect a plain put to leave a sibling, which is a wrong result. */
+    /** These expect wrong results: that a plain put leaves a sibling, or that an update succeeds although its first write may return. */
     private static final Set<String> CORRECTED = Set.of(
             "A put replaces the client's own last write, and not what others wrote since",
-            "A carried context that the node refuses is dropped");
+            "A carried context that the node refuses is dropped",
+            "An update that does no harm twice begins again at another node");
 
     public static FormerSdks unpack(FormerRelease release, Path work) throws IOException, InterruptedException {
         String suite = release == FormerRelease.WITHOUT_TYPES ? "sdk-conformance" : "integration-tests/sdk-conformance";
