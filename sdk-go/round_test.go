@@ -89,6 +89,16 @@ func TestAnUpdateAtANodeThatLimpsAfterItsRead(t *testing.T) {
 			f.expectSeen("0", "0#1")
 		})
 	})
+	t.Run("waits if it changes a map", func(t *testing.T) {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			_, err := NewBucket(f.client, typeSiblings, Map()).Update(t.Context(), "key", func(old map[string]string) (map[string]string, error) {
+				f.nodes[0].freeze(time.Hour)
+				return map[string]string{"city": "Oslo"}, nil
+			})
+			expectUnknown(t, err, ReasonDeadline)
+			f.expectSeen("0", "0#1")
+		})
+	})
 	t.Run("is not hedged if it creates a linearizable key", func(t *testing.T) {
 		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 			expectUnknown(t, limpAfterRead(f, typeLinearizable, constant), ReasonDeadline)

@@ -31,7 +31,7 @@ const (
 // [ErrDelete] to delete the key. Any other error ends the update, and is returned as it is.
 //
 // Once a write of siblings may have been applied, it goes only to the same node, as a put does. If that node
-// fails, so does the update, with [Error.OutcomeUnknown]. Only that of a set, map or counter goes to any node.
+// fails, so does the update, with [Error.OutcomeUnknown].
 func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (result T, err error) {
 	if len(b.options.Context) > 0 {
 		return result, invalidRequest(key,
@@ -92,7 +92,7 @@ func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
 		}
 
 		// Two deletions of what the update has read leave what one leaves.
-		response, err := b.send(ctx, b.writeRequest(m), retryTerms{idempotent: b.codec.merges() || m.deletes, persistent: true})
+		response, err := b.send(ctx, b.writeRequest(m), retryTerms{idempotent: m.deletes, persistent: true})
 		outdated := refused(err, ReasonTooManySiblings, ReasonContextInvalid, ReasonPreconditionFailed)
 		if again := err == nil && mergeOnly || outdated && round < maxUpdateRounds; !again {
 			return response, err

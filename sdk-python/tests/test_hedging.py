@@ -212,6 +212,14 @@ class HedgeTest(VirtualTestCase):
         self.assertTrue(raised.exception.outcome_unknown)
         self.assertEqual(self.counts(), [2, 0, 0])
 
+    async def test_an_update_of_a_map_waits_for_its_node(self) -> None:
+        await self.connected()
+        self.later(0.0008, self.a.freeze)
+        with self.assertRaises(quorate.QuorateError) as raised:
+            await self.client.bucket("default", quorate.MAP).update("key", lambda _: {"city": "Oslo"})
+        self.assertTrue(raised.exception.outcome_unknown)
+        self.assertEqual(self.counts(), [2, 0, 0])
+
     async def test_a_lease_of_two_seconds_survives_a_frozen_or_cut_first_owner(self) -> None:
         def cut() -> None:
             self.a.refuse = lambda _: "NOT_ENOUGH_REPLICAS_ALIVE"

@@ -144,7 +144,7 @@ export class Bucket<T, K extends Key = string> {
    * expiry. Other types refuse it.
    *
    * Once a write of siblings may have been applied, it goes only to the same node, as a put does. If that node fails,
-   * so does the update, with `outcomeUnknown`. Only that of a set, map or counter goes to any node.
+   * so does the update, with `outcomeUnknown`.
    *
    * @param change Gets undefined for an absent key, and returns the new value or DELETE. It may run several times.
    * @example

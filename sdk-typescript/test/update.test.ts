@@ -15,14 +15,11 @@ void test('the updates of a key take turns', async (context) => {
   );
 });
 
-void test('the write of a counter goes on as it is at another owner', async (context) => {
-  const { a, b, session } = await cluster(context);
+void test('the write of a merged value stays at its node too', async (context) => {
+  const { a, session, received } = await cluster(context);
   a.plan = ['', 'QUORUM_NOT_MET'];
   await new Bucket(session, 'default', counter).update('key', (count = 0) => count + 1);
-  assert.deepEqual(
-    b.writes.map(({ options }) => options.attempt),
-    [2],
-  );
+  assert.deepEqual(received(), [3, 0, 0]);
 });
 
 void test('an update of siblings stays at the node that may have applied it', async (context) => {

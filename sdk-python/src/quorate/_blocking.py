@@ -108,7 +108,7 @@ class Bucket(Generic[T]):
         thread, so it must neither block nor call a client.
 
         Once a write of siblings may have been applied, it goes only to the same node, as a put does. If that node fails, so does the
-        update, with `outcome_unknown`. Only that of a set, map or counter goes to any node.
+        update, with `outcome_unknown`.
 
         Example:
             balance = accounts.update("alice", lambda balance: (balance or 0) * 2)

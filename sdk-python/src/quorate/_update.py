@@ -109,7 +109,7 @@ class Update(Generic[T]):
             return Updated(value, await self._write_watching_the_writer(request, siblings))
         if self._atomic:
             return Updated(value, await self._write(request, Retries(persistent=True, creates=not siblings)))
-        return Updated(value, await self._write(request, IDEMPOTENT if isinstance(self._codec, Merged) else PERSISTENT))
+        return Updated(value, await self._write(request, PERSISTENT))
 
     async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
         return await write(self._session, write_call(self._target, request, retries))
@@ -120,7 +120,7 @@ class Update(Generic[T]):
         writer.record(self._target.bucket_key, read, request.value)
         request.options.return_siblings = True
         # The context of this answer covers siblings that were not merged, so no later write may carry it.
-        response = await self._session.run(write_call(self._target, request, IDEMPOTENT))
+        response = await self._session.run(write_call(self._target, request, PERSISTENT))
         writer.check(self._target.bucket_key, oldest_first(response.siblings))
         return response
 

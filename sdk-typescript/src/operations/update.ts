@@ -99,10 +99,9 @@ export class Update<T> {
     }
 
     const encoded = encodeReplacement(codec, scope.key, value, { stored, writer: store.session.writer });
-    const merges = isMerged(codec);
-    const rules = { persistent: true, idempotent: merges, createsKey: stored.length === 0 };
+    const rules = { persistent: true, createsKey: stored.length === 0 };
     const result = await store.write(scope, { value: encoded, context, replaced: siblings }, rules);
-    return { value: merges ? decodeValue(codec, scope.key, encoded) : value, result };
+    return { value: isMerged(codec) ? decodeValue(codec, scope.key, encoded) : value, result };
   }
 
   private apply(change: Change<T>, stored: readonly Uint8Array[]): T | Deletion {

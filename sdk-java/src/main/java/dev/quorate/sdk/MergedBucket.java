@@ -54,8 +54,10 @@ public final class MergedBucket<T> {
     }
 
     /**
-     * Reads, changes and writes, also while nodes fail; returns the result. The change gets an empty value or 0 for an absent key, deletes the key by
-     * answering null, and may run several times.
+     * Reads, changes and writes; returns the result. The change gets an empty value or 0 for an absent key, deletes the key by answering null, and may run
+     * several times.
+     *
+     * @throws QuorateException with {@code outcomeUnknown()} if the node fails that has got the write
      */
     public T update(String key, UnaryOperator<@Nullable T> change) {
         return update(key, change, WriteOptions.DEFAULT);
@@ -69,7 +71,7 @@ public final class MergedBucket<T> {
     public T update(byte[] key, UnaryOperator<@Nullable T> change, WriteOptions options) {
         requireNonNull(key, "key");
         requireNonNull(change, "change");
-        WriteOptions writing = exact(requireNonNull(options, "options")).withAllowDuplicates(true);
+        WriteOptions writing = exact(requireNonNull(options, "options"));
         ReadOptions reading = Options.readingLike(writing);
         UnaryOperator<@Nullable MergedValue> step = old -> changed(old == null ? empty : old, change);
         return view(stored.update(key, step, reading, writing).orElse(empty));

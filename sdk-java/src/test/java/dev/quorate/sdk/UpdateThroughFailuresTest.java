@@ -1,18 +1,15 @@
 package dev.quorate.sdk;
 
-import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +62,21 @@ class UpdateThroughFailuresTest {
 
             QuorateException failure =
                     catchThrowableOfType(QuorateException.class, () -> sets.update("k", old -> with(old, "b")));
+
+            assertThat(failure.outcomeUnknown()).isTrue();
+            assertThat(writes).hasValue(1);
+        }
+    }
+
+    @Test
+    void anUpdateOfAMapWhoseCoordinatorDiesHasAnUnknownOutcome() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(3);
+                QuorateClient client = cluster.client()) {
+            AtomicInteger writes = coordinatorDiesAtFirstWrite(cluster);
+
+            QuorateException failure = catchThrowableOfType(
+                    QuorateException.class,
+                    () -> client.bucket("default", MergedType.map()).update("k", old -> Map.of("city", "Oslo")));
 
             assertThat(failure.outcomeUnknown()).isTrue();
             assertThat(writes).hasValue(1);

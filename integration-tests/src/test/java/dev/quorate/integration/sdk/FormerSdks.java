@@ -21,7 +21,9 @@ public record FormerSdks(Path folder, Path suite, Path work) {
     private static final Set<String> CORRECTED = Set.of(
             "A put replaces the client's own last write, and not what others wrote since",
             "A carried context that the node refuses is dropped",
-            "An update that does no harm twice begins again at another node");
+            "An update that does no harm twice begins again at another node",
+            "A counter goes on through another node, and counts once",
+            "A set is sent again as it is: made anew, it could undo what others did in between");
 
     public static FormerSdks unpack(FormerRelease release, Path work) throws IOException, InterruptedException {
         String suite = release == FormerRelease.WITHOUT_TYPES ? "sdk-conformance" : "integration-tests/sdk-conformance";

@@ -30,6 +30,7 @@ final class SharedCarts {
 
     private final Set<String> removed = ConcurrentHashMap.newKeySet();
     private final List<String> failures = Collections.synchronizedList(new ArrayList<>());
+    private final AtomicInteger unknown = new AtomicInteger();
     private final AtomicInteger items = new AtomicInteger();
     private final AtomicInteger counted = new AtomicInteger();
     private final AtomicInteger perhapsCounted = new AtomicInteger();
@@ -63,7 +64,10 @@ final class SharedCarts {
 
     private JsonObject update(SdkDriver driver, String key, String change) {
         JsonObject result = ask(driver, "update", "key: '" + key + "', " + change);
-        if (result.has("error")) {
+        // A write of siblings stays at its node, so its outcome is unknown if that is killed.
+        if (Situation.Line.hasUnknownOutcome(result)) {
+            unknown.incrementAndGet();
+        } else if (result.has("error")) {
             failures.add(key + ", " + change + ": " + result);
         }
         return result;
@@ -106,7 +110,7 @@ final class SharedCarts {
 
     @Override
     public String toString() {
-        return "%d items added, %d removed, %d kept, the counter at %d; %d updates failed"
-                .formatted(items.get(), removed.size(), added.size(), counted.get(), failures.size());
+        return "%d items added, %d removed, %d kept, the counter at %d; %d updates failed, and %d had an unknown outcome"
+                .formatted(items.get(), removed.size(), added.size(), counted.get(), failures.size(), unknown.get());
     }
 }
