@@ -3,18 +3,24 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
 import dev.quorate.proto.admin.v1.UpdateBucketRequest;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,6 +202,72 @@ class BulkWriterTest {
         assertThat(kvctl(COPY + " --rate 200").exitCode()).isZero();
 
         assertThat(node.received(ScanRequest.class)).isNotEmpty().allMatch(scan -> scan.getPageSize() == 200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "latest, import rows.jsonl --bucket typed",
+        "latest, bucket copy from typed --overwrite",
+        "latest, del --prefix k --yes --bucket typed",
+        "set, import rows.jsonl --bucket typed",
+        "set, del --prefix k --yes --bucket typed"
+    })
+    void aRepeatedWriteComesAfterTheAttemptThatMayStillBeApplied(String type, String command) throws IOException {
+        prepareTyped(type);
+        if (command.startsWith("del")) {
+            node.store("typed", "k", "old");
+        }
+        node.writeErrors.add(FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered"));
+
+        assertThat(kvctl(command).exitCode()).isZero();
+
+        assertThat(windows()).startsWith("0-10000504", "10000504-10001004");
+        List<WriteOptions> attempts = node.writeOptions.subList(0, 2);
+        assertThat(attempts).extracting(WriteOptions::getAttempt).containsExactly(1, 2);
+        assertThat(attempts.get(1).getRequestId()).isEqualTo(attempts.get(0).getRequestId());
+        assertThat(attempts.get(0).getRequestId().isEmpty()).isEqualTo(type.equals("latest"));
+    }
+
+    @Test
+    void aMissedWindowIsRepeatedWithoutARetry() throws IOException {
+        prepareTyped("latest");
+        ErrorInfo missed = ErrorInfo.newBuilder()
+                .setReason("OVERLOADED")
+                .putMetadata("needed_millis", "20000000")
+                .build();
+        node.writeErrors.add(StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+                .setCode(Code.UNAVAILABLE_VALUE)
+                .addDetails(Any.pack(missed))
+                .build()));
+
+        assertThat(kvctl("import rows.jsonl --bucket typed --retries 0").exitCode())
+                .isZero();
+
+        assertThat(windows()).hasSize(2).last().asString().startsWith("0-2000");
+    }
+
+    @Test
+    void nodesThatTellNoTimeGetNoWindow() throws IOException {
+        prepareTyped("latest");
+        node.leadMillis = 0;
+
+        assertThat(kvctl("import rows.jsonl --bucket typed").exitCode()).isZero();
+
+        assertThat(windows()).containsExactly("0-0");
+    }
+
+    /** The node's timestamps stand at 10,000,000, far ahead of its time, so that the windows do not depend on the moment. */
+    private void prepareTyped(String type) throws IOException {
+        node.leadMillis = 9_999_999;
+        assertThat(kvctl("bucket create typed --type " + type).exitCode()).isZero();
+        Files.writeString(folder.resolve("rows.jsonl"), "{\"key\":\"k\",\"value\":\"v\"}\n");
+    }
+
+    private List<String> windows() {
+        return node.writeOptions.stream()
+                .map(WriteOptions::getWindow)
+                .map(window -> window.getAfterMillis() + "-" + window.getUntilMillis())
+                .toList();
     }
 
     private void save() {

@@ -56,6 +56,8 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -102,6 +104,10 @@ final class FakeBuckets implements AutoCloseable {
     final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
     /** Keys whose next put among many is stored, and answered with an unknown outcome. */
     final Set<String> unacknowledged = ConcurrentHashMap.newKeySet();
+    /** The next writes of a Pipeline get these errors, whatever their kind and key. */
+    final Queue<StatusRuntimeException> writeErrors = new ConcurrentLinkedQueue<>();
+    /** Of each write of a Pipeline, also of those that get an error. */
+    final List<WriteOptions> writeOptions = new CopyOnWriteArrayList<>();
     /** By key: the error of its reads. */
     final Map<String, StatusRuntimeException> unreadable = new ConcurrentHashMap<>();
     /** The peer n2 in the next answers about repair; the last one stays. */
@@ -122,6 +128,9 @@ final class FakeBuckets implements AutoCloseable {
 
     /** Runs when the settings of a bucket change, which a restore does just before it writes. */
     volatile Runnable onUpdate = () -> {};
+
+    /** The messages of a Pipeline tell this lead over the time 1. With 0 they tell no time, as in release 1.1.0. */
+    volatile long leadMillis;
 
     volatile int maxRecordBytes;
     volatile int pageKeys = 2;
@@ -370,6 +379,8 @@ final class FakeBuckets implements AutoCloseable {
             public void onNext(PipelineRequest request) {
                 request.getOperationsList()
                         .forEach(operation -> answers.onNext(PipelineResponse.newBuilder()
+                                .setTimeMillis(leadMillis == 0 ? 0 : 1)
+                                .setLeadMillis(leadMillis)
                                 .addOutcomes(outcome(operation))
                                 .build()));
             }
@@ -395,6 +406,19 @@ final class FakeBuckets implements AutoCloseable {
             MultiGetResponse.Builder read =
                     outcome(operation.getGet().getBucket(), operation.getGet().getKey());
             return read.hasError() ? outcome.setError(read.getError()) : outcome.setGet(read.getResponse());
+        }
+        writeOptions.add(
+                switch (operation.getOpCase()) {
+                    case DELETE -> operation.getDelete().getOptions();
+                    case UPDATE_SET -> operation.getUpdateSet().getOptions();
+                    default -> operation.getPut().getOptions();
+                });
+        StatusRuntimeException error = writeErrors.poll();
+        if (error != null) {
+            return outcome.setError(StatusProto.fromThrowable(error));
+        }
+        if (operation.hasUpdateSet()) {
+            return outcome.setUpdateSet(UpdateSetResponse.getDefaultInstance());
         }
         if (operation.hasDelete()) {
             return outcome.setDelete(outcome(MultiWriteRequest.Write.newBuilder()

@@ -8,6 +8,7 @@ import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
+import dev.quorate.cli.connect.NodeTime;
 import dev.quorate.cli.connect.Pipelined;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +43,12 @@ final class RowBatch {
     private static final Set<String> REFUSALS =
             Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE", "NODE_DRAINING", "NODE_STARTING", "PRECONDITION_FAILED");
 
+    /** A window allows this much for each write of its batch, since the nodes serve the batches of other threads too. */
+    private static final long BACKLOG_MILLIS_OF_A_WRITE = 4;
+
+    private static final long LONGEST_BACKLOG_MILLIS = 4_000;
+
+    private final NodeTime time = new NodeTime();
     private final BulkTarget target;
     private final ReadOptions readOptions;
     private final RowListener listener;
@@ -70,6 +78,13 @@ final class RowBatch {
         /** Whether a write has an unknown outcome. */
         boolean doubtful;
 
+        /** Null until a latest value is written with a window. */
+        @Nullable
+        WriteAttempts latestValue;
+
+        /** The writes of a set that have windows, until they are acknowledged. */
+        final Map<Write, WriteAttempts> setWrites = new LinkedHashMap<>();
+
         // Of the present attempt.
         @Nullable
         Purpose purpose;
@@ -88,7 +103,9 @@ final class RowBatch {
         }
     }
 
-    private record KeyWrite(KeyState key, Write write) {}
+    /** @param attempts null if the write takes no window */
+    private record KeyWrite(
+            KeyState key, Write write, @Nullable WriteAttempts attempts) {}
 
     /** @param rows of different keys */
     RowBatch(BulkTarget target, List<Row> rows, ReadBack reads, RowListener listener) {
@@ -157,7 +174,8 @@ final class RowBatch {
                 writes.add(new KeyWrite(
                         key,
                         target.writes()
-                                .creation(key.row.key(), wanted.iterator().next(), now)));
+                                .creation(key.row.key(), wanted.iterator().next(), now),
+                        null));
             }
         }
         return writes;
@@ -170,7 +188,7 @@ final class RowBatch {
             // The connection may send the reads again, to another node.
             BitSet answered = new BitSet();
             cluster.call(Effect.READS, stubs -> {
-                Pipelined.read(stubs, reads, answer -> {
+                Pipelined.read(stubs, reads, time, answer -> {
                     int index = (int) answer.getId();
                     if (!answered.get(index)) {
                         answered.set(index);
@@ -216,44 +234,81 @@ final class RowBatch {
             boolean observes = holding != Holding.NOTHING && (type == TypeName.set || type == TypeName.counter);
             key.purpose = held.getPartial() ? Purpose.REDUCE : observes ? Purpose.REPLACE_OBSERVED : Purpose.REPLACE;
             key.resultOfWrites = wanted.isEmpty() ? Result.EMPTY : Result.WRITTEN;
-            for (Write write : target.writes().of(key.row.key(), wanted, held, now)) {
-                writes.add(new KeyWrite(key, write));
-                key.unansweredWrites++;
-            }
+            List<KeyWrite> planned = withAttempts(key, target.writes().of(key.row.key(), wanted, held, now));
+            writes.addAll(planned);
+            key.unansweredWrites += planned.size();
         }
+    }
+
+    /** Only its own repetition makes the late attempt of a set's write harmless. So those in doubt go again, also if the plan no longer has them. */
+    private List<KeyWrite> withAttempts(KeyState key, List<Write> plan) {
+        TypeName type = target.bucket().type();
+        if (time.isKnown() && type == TypeName.set) {
+            key.setWrites.values().removeIf(attempts -> !attempts.isInDoubt());
+            plan.forEach(write -> key.setWrites.computeIfAbsent(write, unused -> WriteAttempts.ofSet()));
+            return key.setWrites.entrySet().stream()
+                    .map(each -> new KeyWrite(key, each.getKey(), each.getValue()))
+                    .toList();
+        }
+        if (time.isKnown() && type == TypeName.latest && key.latestValue == null) {
+            key.latestValue = WriteAttempts.ofLatestValue();
+        }
+        return plan.stream()
+                .map(write -> new KeyWrite(key, write, key.latestValue))
+                .toList();
     }
 
     private void write(ClusterConnection cluster, List<KeyWrite> writes) {
-        for (List<KeyWrite> batch : Batches.of(writes, each -> each.write().getSerializedSize() + 16)) {
+        for (List<KeyWrite> batch : Batches.of(writes, each -> each.write().getSerializedSize() + 80)) {
             batch.forEach(each -> each.key().begun = true);
-            try {
-                // Each answer counts at once, so that a stream that breaks leaves only the others in doubt.
-                cluster.call(Effect.WRITES, stubs -> {
-                    Pipelined.write(
-                            stubs,
-                            batch.stream().map(KeyWrite::write).toList(),
-                            answer -> answered(batch.get((int) answer.getId()), answer));
-                    return batch;
-                });
-            } catch (CommandFailure failure) {
-                // Without the usual advice to read the keys before another write: the next attempt does that.
-                throw new CommandFailure(failure.exitCode(), failure.text(), null, failure);
+            List<KeyWrite> left = batch;
+            while (!left.isEmpty()) {
+                left = send(cluster, left);
             }
         }
     }
 
-    private void answered(KeyWrite sent, Outcome answer) {
+    /** Returns the writes that have missed their windows, and go again at once. Each may do so only a few times. */
+    private List<KeyWrite> send(ClusterConnection cluster, List<KeyWrite> batch) {
+        long backlogMillis = Math.min(LONGEST_BACKLOG_MILLIS, BACKLOG_MILLIS_OF_A_WRITE * batch.size());
+        List<Write> sent = new ArrayList<>();
+        for (KeyWrite each : batch) {
+            WriteAttempts attempts = each.attempts();
+            sent.add(attempts == null ? each.write() : attempts.next(each.write(), time.millis(), backlogMillis));
+        }
+        List<KeyWrite> missed = new ArrayList<>();
+        try {
+            // Each answer counts at once, so that a stream that breaks leaves only the others in doubt.
+            return cluster.call(Effect.WRITES, stubs -> {
+                Pipelined.write(stubs, sent, time, answer -> answered(batch.get((int) answer.getId()), answer, missed));
+                return missed;
+            });
+        } catch (CommandFailure failure) {
+            // Without the usual advice to read the keys before another write: the next attempt does that.
+            throw new CommandFailure(failure.exitCode(), failure.text(), null, failure);
+        }
+    }
+
+    private void answered(KeyWrite sent, Outcome answer, List<KeyWrite> missed) {
         KeyState key = sent.key();
-        key.unansweredWrites--;
         if (answer.hasError()) {
             Status error = answer.getError();
-            key.doubtful |= !isOfTheRow(error)
+            boolean possiblyApplied = !isOfTheRow(error)
                     && !REFUSALS.contains(NodeError.reason(error).orElse(""));
+            WriteAttempts attempts = sent.attempts();
+            if (attempts != null && attempts.failed(error, possiblyApplied)) {
+                missed.add(sent);
+                return;
+            }
+            key.unansweredWrites--;
+            key.doubtful |= possiblyApplied || (attempts != null && attempts.isInDoubt());
             if (key.purpose != Purpose.CREATE) {
                 refused(key, error);
             }
             return;
         }
+        key.unansweredWrites--;
+        key.setWrites.values().remove(sent.attempts());
         key.needsCheck |= key.purpose == Purpose.REPLACE_OBSERVED && mayHaveMissed(sent.write(), answer);
         if (key.unansweredWrites == 0 && key.error == null && !key.needsCheck && key.purpose != Purpose.REDUCE) {
             end(key, key.resultOfWrites);

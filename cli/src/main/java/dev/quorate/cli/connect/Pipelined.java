@@ -25,16 +25,18 @@ public final class Pipelined {
     private Pipelined() {}
 
     /** @param outcomes gets each as it arrives; its id is the index of its read */
-    public static void read(Stubs stubs, List<GetRequest> reads, Consumer<Outcome> outcomes) {
+    public static void read(Stubs stubs, List<GetRequest> reads, NodeTime time, Consumer<Outcome> outcomes) {
         run(
                 stubs,
                 reads.stream().map(read -> Operation.newBuilder().setGet(read)).toList(),
+                time,
                 outcomes);
     }
 
     /** @param outcomes gets each as it arrives; its id is the index of its write */
-    public static void write(Stubs stubs, List<MultiWriteRequest.Write> writes, Consumer<Outcome> outcomes) {
-        run(stubs, writes.stream().map(Pipelined::operation).toList(), outcomes);
+    public static void write(
+            Stubs stubs, List<MultiWriteRequest.Write> writes, NodeTime time, Consumer<Outcome> outcomes) {
+        run(stubs, writes.stream().map(Pipelined::operation).toList(), time, outcomes);
     }
 
     private static Operation.Builder operation(MultiWriteRequest.Write write) {
@@ -48,7 +50,8 @@ public final class Pipelined {
         };
     }
 
-    private static void run(Stubs stubs, List<Operation.Builder> operations, Consumer<Outcome> outcomes) {
+    private static void run(
+            Stubs stubs, List<Operation.Builder> operations, NodeTime time, Consumer<Outcome> outcomes) {
         Duration timeout = Durations.fromMillis(stubs.deadline().timeRemaining(TimeUnit.MILLISECONDS));
         PipelineRequest.Builder request = PipelineRequest.newBuilder();
         operations.forEach(operation -> request.addOperations(
@@ -61,7 +64,9 @@ public final class Pipelined {
         int answered = 0;
         try {
             while (responses.hasNext()) {
-                List<Outcome> arrived = responses.next().getOutcomesList();
+                PipelineResponse message = responses.next();
+                time.note(message);
+                List<Outcome> arrived = message.getOutcomesList();
                 answered += arrived.size();
                 arrived.forEach(outcomes);
             }

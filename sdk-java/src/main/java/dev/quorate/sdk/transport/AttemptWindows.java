@@ -52,6 +52,11 @@ public final class AttemptWindows {
         return ++misses <= FREE_MISSES;
     }
 
+    /** Whether an attempt may have been applied, or still may be. */
+    public boolean isInDoubt() {
+        return untilMillis > 0;
+    }
+
     /** The last attempt is over. Whatever fails from now on says nothing about its window. */
     public void close() {
         afterMillis = untilMillis;
