@@ -60,6 +60,8 @@ final class Relay implements AutoCloseable {
         FREEZE,
         /** It does not reach the node, which answers nothing any more. */
         HANG,
+        /** It does not reach the node, and the stream ends. */
+        STRAND,
         /** It does not reach the node and gets no answer. The node announces the share 0, and answers all else. */
         LIMP,
         /** The node applies it, and all its answers come 300 ms late from then on. */
@@ -136,9 +138,9 @@ final class Relay implements AutoCloseable {
         allPorts().forEach(RelayPort::mend);
     }
 
-    /** The writes that met the fault HANG reach their nodes, as after a pause. Returns how many they were, when all are answered. */
-    int deliverLate() {
-        return allPorts().stream().mapToInt(RelayPort::deliverLate).sum();
+    /** The writes that met the fault HANG or STRAND reach their nodes, as after a pause. Returns what became of each. */
+    List<String> deliverLate() {
+        return allPorts().stream().flatMap(port -> port.deliverLate().stream()).toList();
     }
 
     /** Lets the answers go that wait for a refusal. */

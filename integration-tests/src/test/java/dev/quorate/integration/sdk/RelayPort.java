@@ -1,5 +1,8 @@
 package dev.quorate.integration.sdk;
 
+import static org.awaitility.Awaitility.await;
+
+import com.google.rpc.ErrorInfo;
 import dev.quorate.integration.sdk.Relay.Fault;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
@@ -8,6 +11,7 @@ import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
+import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
@@ -35,6 +39,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -115,24 +121,35 @@ final class RelayPort implements AutoCloseable {
         withheld.add(operation);
     }
 
-    /** For puts and deletes. Nobody waits for their outcomes any more. */
-    int deliverLate() {
-        MultiWriteRequest.Builder writes = MultiWriteRequest.newBuilder();
-        for (PipelineRequest.Operation late : withheld) {
-            if (late.hasPut()) {
-                writes.addWritesBuilder().setPut(late.getPut());
-            } else {
-                writes.addWritesBuilder().setDelete(late.getDelete());
-            }
-        }
+    /** Nobody waits for the outcomes of these writes any more. Each is OK, MISSED_WINDOW or the reason of its error. */
+    List<String> deliverLate() {
+        List<String> outcomes = withheld.stream()
+                .map(late -> await().pollDelay(Duration.ZERO)
+                        .until(() -> deliver(late), outcome -> !RelayStream.OF_A_STARVED_NODE.contains(outcome)))
+                .toList();
         withheld.clear();
-        if (writes.getWritesCount() > 0) {
-            KvServiceGrpc.newBlockingStub(node)
-                    .withDeadlineAfter(Patience.LIMIT)
-                    .multiWrite(writes.build())
-                    .forEachRemaining(outcome -> {});
+        return outcomes;
+    }
+
+    private String deliver(PipelineRequest.Operation late) {
+        MultiWriteRequest.Write.Builder write = MultiWriteRequest.Write.newBuilder();
+        switch (late.getOpCase()) {
+            case PUT -> write.setPut(late.getPut());
+            case DELETE -> write.setDelete(late.getDelete());
+            case INCREMENT -> write.setIncrement(late.getIncrement());
+            case UPDATE_SET -> write.setUpdateSet(late.getUpdateSet());
+            default -> throw new IllegalStateException("only a write can be delivered late, not " + late);
         }
-        return writes.getWritesCount();
+        List<MultiWriteResponse> answers = new ArrayList<>();
+        KvServiceGrpc.newBlockingStub(node)
+                .withDeadlineAfter(Patience.LIMIT)
+                .multiWrite(MultiWriteRequest.newBuilder().addWrites(write).build())
+                .forEachRemaining(answers::add);
+        if (!answers.get(0).hasError()) {
+            return "OK";
+        }
+        ErrorInfo error = RelayStream.errorOf(answers.get(0).getError());
+        return error.containsMetadata("needed_millis") ? "MISSED_WINDOW" : error.getReason();
     }
 
     Fault lasting() {

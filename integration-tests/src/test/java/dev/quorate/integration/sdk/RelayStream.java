@@ -30,7 +30,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     /** Nothing was written after these. */
-    private static final Set<String> OF_A_STARVED_NODE = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
+    static final Set<String> OF_A_STARVED_NODE = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
 
     private final Relay relay;
     private final RelayPort port;
@@ -120,6 +120,10 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
                     port.withhold(operation);
                     port.suffer(Fault.FREEZE);
                 }
+                case STRAND -> {
+                    port.withhold(operation);
+                    end();
+                }
                 case LIMP -> port.announce(0);
                 default -> {
                     PipelineRequest.Operation changed = fault.isRace() ? asSibling(operation) : operation;
@@ -161,7 +165,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
 
     /** Returns whether the operation goes to the node again, in place of this answer. */
     private boolean asksAgain(PipelineResponse.Outcome outcome) {
-        ErrorInfo refusal = errorOf(outcome);
+        ErrorInfo refusal = errorOf(outcome.getError());
         if (refusal.containsMetadata("needed_millis")) {
             // Only the client can give it another window.
             Open missed = open.get(outcome.getId());
@@ -180,9 +184,9 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         return true;
     }
 
-    private static ErrorInfo errorOf(PipelineResponse.Outcome refused) {
+    static ErrorInfo errorOf(com.google.rpc.Status refusal) {
         try {
-            for (Any detail : refused.getError().getDetailsList()) {
+            for (Any detail : refusal.getDetailsList()) {
                 if (detail.is(ErrorInfo.class)) {
                     return detail.unpack(ErrorInfo.class);
                 }

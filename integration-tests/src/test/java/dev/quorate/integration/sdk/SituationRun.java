@@ -180,7 +180,9 @@ final class SituationRun implements AutoCloseable {
             case "mend" -> relay.mend();
             case "deliver" -> {
                 JsonObject result = new JsonObject();
-                result.addProperty("delivered", relay.deliverLate());
+                JsonArray outcomes = new JsonArray();
+                relay.deliverLate().forEach(outcomes::add);
+                result.add("outcomes", outcomes);
                 return result;
             }
             case "balance" -> balance(portOf(fields.get("node")));
