@@ -25,7 +25,9 @@ public enum FormerRelease {
     OLDEST,
     /** Version 0.0.2, which has no bucket types and no sorted runs. */
     WITHOUT_TYPES,
-    /** The release before this one. Its nodes answer no pings and announce no shares. */
+    /** Version 1.0.0, which has no separators. Its nodes answer no pings and announce no shares. */
+    WITHOUT_SHARES,
+    /** The release before this one. Its nodes tell no time, and ignore the windows of attempts. */
     PREVIOUS;
 
     private static final Path REPOSITORY =

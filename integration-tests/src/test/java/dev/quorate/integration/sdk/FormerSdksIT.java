@@ -45,13 +45,7 @@ final class FormerSdksIT {
     @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
         FormerSdks previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
-        Situation groups = Situation.of(
-                "Groups: an earlier SDK reads and writes keys, and gets no scan that it would resume at the wrong place",
-                "use {bucket: messages}",
-                "put {value: v}",
-                "get -> {value: v}",
-                "scan {prefix: '$'} -> {error: WRONG_BUCKET_TYPE}");
-        Stream<Situation> situations = previous.situations().stream().filter(Situation::isQuickAndDirect);
-        return SituationTests.of(Stream.concat(situations, Stream.of(groups)), previous.allSdks(), nodes);
+        Stream<Situation> situations = previous.situations().stream().filter(Situation::meetsThePreviousRelease);
+        return SituationTests.of(situations, previous.allSdks(), nodes);
     }
 }

@@ -37,11 +37,7 @@ final class PreviousNodesIT {
 
     @TestFactory
     Stream<DynamicTest> theseSdksWorkWithThePreviousNodes() throws Exception {
-        Situation refusal = Situation.of(
-                "Groups: a query of earlier nodes advises an upgrade",
-                "query {prefix: '$'} -> {error: NOT_BUILT, message: {with: 'kvctl cluster upgrade'}}");
-        Stream<Situation> situations =
-                Situation.all().stream().filter(situation -> situation.isQuickAndDirect() && !situation.usesGroups());
-        return SituationTests.of(Stream.concat(situations, Stream.of(refusal)), SdkDrivers.ofToday(folder), nodes);
+        Stream<Situation> situations = Situation.all().stream().filter(Situation::meetsThePreviousRelease);
+        return SituationTests.of(situations, SdkDrivers.ofToday(folder), nodes);
     }
 }

@@ -59,13 +59,13 @@ final class SdkFaultsIT {
     /** These SDKs follow no shares, so a node that limps sends them away. Their leases need not survive that. */
     @Order(1)
     @TestFactory
-    Stream<DynamicTest> thePreviousSdksOutlastSlowAndStalledDisks() throws Exception {
-        FormerSdks previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
+    Stream<DynamicTest> theSdksWithoutSharesOutlastSlowAndStalledDisks() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_SHARES, folder.resolve("former"));
         Stream<Situation> diskFaults = Situation.all().stream()
                 .filter(situation -> situation.has("disk"))
                 .map(situation ->
                         situation.with(lines -> lines.filter(line -> line.disturbsANode() || isOfAllCalls(line))));
-        return SituationTests.of(diskFaults, previous.allSdks(), nodes);
+        return SituationTests.of(diskFaults, former.allSdks(), nodes);
     }
 
     private static boolean isOfAllCalls(Situation.Line line) {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 record Situation(String name, List<Line> lines) {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final String ARROW = " -> ";
+    private static final String REPEATED_WRITES = "Types: writes of latest values and of sets go on at another node";
     private static final Pattern THOUSANDS = Pattern.compile("many: \\d{4}");
     private static final Pattern SLOW_OR_ELSEWHERE = Pattern.compile("wait: |ttl: \\d{4}\\b|%SECURE|%NOBODY");
     private static final Pattern REASON =
@@ -107,7 +108,7 @@ record Situation(String name, List<Line> lines) {
      * What is worth repeating between releases. The relay would stand where their differences are, and waits, scans of many keys and TLS take time but do not
      * differ.
      */
-    boolean isQuickAndDirect() {
+    private boolean isQuickAndDirect() {
         return !usesTheRelay()
                 && !disturbsNodes()
                 && !writesThousandsOfKeys()
@@ -120,13 +121,9 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 
-    /** Whether it needs buckets with a separator, which nodes of earlier releases cannot have. */
-    boolean usesGroups() {
-        return name.startsWith("Groups:");
-    }
-
-    static Situation of(String name, String... steps) {
-        return new Situation(name, Stream.of(steps).map(Line::new).toList());
+    /** Groups are the same in both releases, whereas repeated writes have windows only in this one. */
+    boolean meetsThePreviousRelease() {
+        return (isQuickAndDirect() && !name.startsWith("Groups:")) || name.equals(REPEATED_WRITES);
     }
 
     Situation with(UnaryOperator<Stream<Line>> change) {

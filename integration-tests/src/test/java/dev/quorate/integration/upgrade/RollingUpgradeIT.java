@@ -94,7 +94,7 @@ final class RollingUpgradeIT {
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             trial.goOnFor(OPERATIONS);
             assertServesTypes(cluster, client);
-            assertThePreviousSdkUsesGroups(cluster, client);
+            assertAnEarlierSdkUsesGroups(cluster, client);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.endLoad();
             trial.awaitEqual();
@@ -110,11 +110,11 @@ final class RollingUpgradeIT {
      * differently, and the coordinators of a linearizable key are rivals.
      */
     @Test
-    void aClusterOfThePreviousReleaseGoesForwardAndBack() throws Exception {
-        String previous = FormerRelease.PREVIOUS.classPath();
+    void aClusterOfTheReleaseWithoutSharesGoesForwardAndBack() throws Exception {
+        String previous = FormerRelease.WITHOUT_SHARES.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(previous));
-        try (Trial trial = Trial.start("upgrade from the previous release", cluster, 4);
+        try (Trial trial = Trial.start("upgrade from the release without shares", cluster, 4);
                 QuorateClient client = cluster.client();
                 TypedWrites typed = TypedWrites.start(cluster, client)) {
             assertThat(cluster.node(1).metric("loops")).isEqualTo(2);
@@ -126,7 +126,7 @@ final class RollingUpgradeIT {
             assertRefusesASeparator(cluster.node(1));
             replace(trial, cluster.node(1), previous);
             assertEachKeyCountsTo(4, numbers);
-            // The previous release could not read the record if its expiry had milliseconds.
+            // That release could not read the record if its expiry had milliseconds.
             for (int key = 0; key < 30; key++) {
                 numbers.put("expiring" + key, new byte[1], EXPIRING);
                 assertThat(numbers.get("expiring" + key)
@@ -141,6 +141,29 @@ final class RollingUpgradeIT {
             cluster.upgrade();
             assertThat(cluster.node(1).cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             assertEachKeyCountsTo(5, numbers);
+            trial.endLoad();
+            typed.judge();
+            trial.awaitEqual();
+            trial.judge();
+        }
+    }
+
+    /** The writes of latest values and sets have windows at the new nodes, and none at the others. */
+    @Test
+    void aClusterOfThePreviousReleaseGoesForward() throws Exception {
+        String previous = FormerRelease.PREVIOUS.classPath();
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
+        cluster.nodes().forEach(node -> node.install(previous));
+        try (Trial trial = Trial.start("upgrade from the previous release", cluster, 2);
+                QuorateClient client = cluster.client();
+                TypedWrites typed = TypedWrites.start(cluster, client)) {
+            for (ClusterNode node : cluster.nodes()) {
+                replace(trial, node, Programs.THIS_RELEASE);
+            }
+            trial.phase("the level is raised");
+            cluster.upgrade();
+            assertThat(cluster.node(1).cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            trial.goOnFor(OPERATIONS);
             trial.endLoad();
             typed.judge();
             trial.awaitEqual();
@@ -242,9 +265,9 @@ final class RollingUpgradeIT {
     }
 
     /** It hashes whole keys, so its calls may take one more hop, and it would skip keys when it resumes a scan. */
-    private void assertThePreviousSdkUsesGroups(Cluster cluster, QuorateClient client) throws Exception {
+    private void assertAnEarlierSdkUsesGroups(Cluster cluster, QuorateClient client) throws Exception {
         cluster.createBucket("chats", "--separator", "/");
-        try (DriverProcess previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("sdks"))
+        try (DriverProcess previous = FormerSdks.unpack(FormerRelease.WITHOUT_SHARES, folder.resolve("sdks"))
                 .javaSdk()) {
             JsonObject connect = step("connect", "");
             JsonArray seeds = new JsonArray();
