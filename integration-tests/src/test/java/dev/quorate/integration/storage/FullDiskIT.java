@@ -9,6 +9,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.SmallDisk;
@@ -19,6 +20,8 @@ import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.PrimitiveIterator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,17 +109,11 @@ final class FullDiskIT {
                 ClusterNode node = cluster.node(1);
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 bucket.put("kept", "before");
-                String large = "v".repeat(10_000);
-                assertThat(complaint(() -> {
-                                    for (int key = 0; key < 1000; key++) {
-                                        bucket.put("key" + key, large);
-                                    }
-                                })
-                                .reason())
-                        .isEqualTo(Reason.STORAGE_FULL);
-                sparingly("the node says why")
-                        .untilAsserted(() ->
-                                assertThat(node.status().getStorageProblem()).contains("quota"));
+                PrimitiveIterator.OfInt keys = IntStream.iterate(0, key -> key + 1).iterator();
+                assertThat(putUntilRefused(bucket, keys)).isEqualTo(Reason.STORAGE_FULL);
+                // A flush may free a segment of the log, which ends the first refusals before the node is asked.
+                sparingly("the node says why").until(() -> putUntilRefused(bucket, keys) == Reason.STORAGE_FULL
+                        && node.status().getStorageProblem().contains("quota"));
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
                 disk.setQuota("none");
                 sparingly("puts are taken again")
@@ -222,6 +219,21 @@ final class FullDiskIT {
             }
             assertThat(cluster.node(1).logText()).doesNotContain("\tat ");
         }
+    }
+
+    /**
+     * Writes up to the size of the whole quota, and returns why that ends. A file system near its quota is slow, and the node reports overload until a write
+     * to the disk has failed, so such refusals are waited out.
+     */
+    private static Reason putUntilRefused(Bucket<String> bucket, PrimitiveIterator.OfInt keys) {
+        String large = "v".repeat(10_000);
+        return complaint(() -> {
+                    for (int puts = 0; puts < 4000; puts++) {
+                        String key = "key" + keys.nextInt();
+                        Starvation.outlast(() -> bucket.put(key, large));
+                    }
+                })
+                .reason();
     }
 
     /** The node measures its disk only from time to time, so it may still accept some puts. */
