@@ -109,11 +109,13 @@ final class FullDiskIT {
                 ClusterNode node = cluster.node(1);
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 bucket.put("kept", "before");
-                PrimitiveIterator.OfInt keys = IntStream.iterate(0, key -> key + 1).iterator();
+                PrimitiveIterator.OfInt keys =
+                        IntStream.iterate(0, key -> key + 1).iterator();
                 assertThat(putUntilRefused(bucket, keys)).isEqualTo(Reason.STORAGE_FULL);
                 // A flush may free a segment of the log, which ends the first refusals before the node is asked.
-                sparingly("the node says why").until(() -> putUntilRefused(bucket, keys) == Reason.STORAGE_FULL
-                        && node.status().getStorageProblem().contains("quota"));
+                sparingly("the node says why")
+                        .until(() -> putUntilRefused(bucket, keys) == Reason.STORAGE_FULL
+                                && node.status().getStorageProblem().contains("quota"));
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
                 disk.setQuota("none");
                 sparingly("puts are taken again")
