@@ -12,6 +12,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.kv.v1.DeleteRequest;
@@ -91,8 +92,10 @@ final class BadRequestIT {
 
     @AfterEach
     void everythingStillWorks() {
-        bucket.put("still", bytes("works"));
-        assertThat(bucket.get("still").value()).asString().isEqualTo("works");
+        Starvation.outlast(() -> bucket.put("still", bytes("works")));
+        assertThat(Starvation.outlast(() -> bucket.get("still")).value())
+                .asString()
+                .isEqualTo("works");
         for (ClusterNode node : cluster.nodes()) {
             assertThat(node.logText()).as("log of %s", node.id()).doesNotContain("ERROR", "\tat ");
         }

@@ -51,7 +51,7 @@ final class BucketTypesIT {
         // A bucket that is created after a restore or a copy begins above their versions.
         create("made-by-hand", "linearizable");
         while (clients.size() < 8) {
-            clients.add(builder().build());
+            clients.add(cluster.client());
         }
     }
 
@@ -128,7 +128,7 @@ final class BucketTypesIT {
                 .until(() ->
                         cluster.nodes().stream().allMatch(node -> node.users().contains("reader")));
 
-        try (QuorateClient reader = builder().token(token).build()) {
+        try (QuorateClient reader = cluster.patientBuilder().token(token).build()) {
             assertThatThrownBy(() -> reader.bucket("counter").increment("guarded"))
                     .extracting(BucketTypesIT::reasonOf)
                     .isEqualTo("RIGHT_MISSING");
@@ -239,10 +239,5 @@ final class BucketTypesIT {
 
     private static Bucket<String> bucket(String name) {
         return clients.get(0).bucket(name, Codec.utf8());
-    }
-
-    private static QuorateClient.Builder builder() {
-        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
-                .requestTimeout(QuorateClient.LONGEST_TIMEOUT);
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
@@ -58,9 +59,7 @@ final class ChangeFeedIT {
         cluster = Cluster.start(
                 folder, ClusterPlan.of(3, Trial.SEED).inThisJvmExcept(1).withSettings("changes: {maxSize: 1MiB}\n"));
         while (clients.size() < 2) {
-            clients.add(cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
-                    .requestTimeout(Duration.ofSeconds(30))
-                    .build());
+            clients.add(cluster.client());
         }
     }
 
@@ -125,10 +124,7 @@ final class ChangeFeedIT {
         Bucket<String> bucket = clients.get(0).bucket("default", Codec.utf8());
         for (int batch = 0; batch < 16; batch++) {
             String prefix = "x".repeat(2000) + batch + "-";
-            IntStream.range(0, 50)
-                    .mapToObj(i -> bucket.putAsync(prefix + i, "v"))
-                    .toList()
-                    .forEach(CompletableFuture::join);
+            Starvation.outlastEach(50, i -> bucket.putAsync(prefix + i, "v"));
         }
         sparingly("the log is full").untilAsserted(() -> {
             assertThat(cluster.node(2).metric("changes_log_bytes")).isBetween(LOG_BYTES / 2.0, (double) LOG_BYTES);

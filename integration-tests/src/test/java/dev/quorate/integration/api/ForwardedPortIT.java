@@ -13,7 +13,6 @@ import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,10 +28,7 @@ final class ForwardedPortIT {
             Files.writeString(file, Files.readString(file).replace("join: {", "join: {client: '" + nowhere + "', "));
             cluster.start();
 
-            try (QuorateClient client = cluster.authorize(QuorateClient.builder())
-                    .seeds(cluster.seeds())
-                    .requestTimeout(Duration.ofSeconds(30))
-                    .build()) {
+            try (QuorateClient client = cluster.client()) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 bucket.put("greeting", "hello");
                 assertThat(bucket.owners("greeting")).containsExactly("n1 " + nowhere);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -115,12 +116,12 @@ final class NodeServicesIT {
 
     @Test
     void metricsAreServedInPrometheusText() {
-        cluster.node(1)
+        Starvation.outlast(() -> cluster.node(1)
                 .askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(Patience.LIMIT)
                         .put(PutRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("counted"))
-                                .build()));
+                                .build())));
         String text = cluster.node(1)
                 .askAdmin(channel -> NodeServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(Patience.LIMIT)

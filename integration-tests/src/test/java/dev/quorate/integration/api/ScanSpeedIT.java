@@ -13,11 +13,9 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,7 +33,7 @@ final class ScanSpeedIT {
     private static final ClusterPlan PLAN = ClusterPlan.of(3, Trial.SEED).withSlots(1024);
     private static final int FEW_KEYS = 3;
     private static final int ROUNDS = 3;
-    private static final int WRITES_AT_ONCE = 100;
+
     private static final String VALUE = "v".repeat(100);
 
     @Test
@@ -77,15 +75,7 @@ final class ScanSpeedIT {
     }
 
     private static void write(Bucket<String> bucket, int first, int endExclusive) {
-        for (int from = first; from < endExclusive; from += WRITES_AT_ONCE) {
-            int begin = from;
-            Starvation.outlast(() -> CompletableFuture.allOf(
-                            IntStream.range(begin, Math.min(begin + WRITES_AT_ONCE, endExclusive))
-                                    .mapToObj(key -> bucket.putAsync("k" + key, VALUE))
-                                    .toArray(CompletableFuture<?>[]::new))
-                    .thenApply(written -> true)
-                    .join());
-        }
+        Starvation.outlastEach(endExclusive - first, key -> bucket.putAsync("k" + (first + key), VALUE));
     }
 
     private static void report(String situation, Bucket<String> bucket, int keys) {

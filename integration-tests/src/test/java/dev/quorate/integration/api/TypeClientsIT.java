@@ -174,9 +174,7 @@ final class TypeClientsIT {
     }
 
     private static QuorateClient.Builder client() {
-        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
-                .requestTimeout(Duration.ofSeconds(30))
-                .attemptTimeout(Duration.ofSeconds(15));
+        return cluster.patientBuilder().attemptTimeout(Duration.ofSeconds(15));
     }
 
     private static String succeeds(String command) {

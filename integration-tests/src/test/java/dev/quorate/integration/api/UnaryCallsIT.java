@@ -52,6 +52,10 @@ final class UnaryCallsIT {
 
     private static final String PROGRAMS = "integration-tests/src/test/calls/";
 
+    /** The programs repeat no call. All their writes fit into one segment and one memory table, so a slow disk refuses none. */
+    private static final String ROOMY_STORAGE =
+            "{dir: %s, memoryTable: 32MiB, logSegment: 16MiB, logQueue: 1MiB, reserve: 16MiB, reservePercent: 0}";
+
     private final List<Cluster> clusters = new ArrayList<>();
 
     /** @param expected the reason of the error, the sizes of the values of a get, or OK */
@@ -72,7 +76,10 @@ final class UnaryCallsIT {
             String settings = "replication: {maxRecord: 64KiB}\nlimits: {unaryShortcut: " + shortcut + "}\n";
             clusters.add(Cluster.start(
                     folder.resolve("" + shortcut),
-                    ClusterPlan.plaintextAtLevelOne(1, 75).inThisJvm().withSettings(settings)));
+                    ClusterPlan.plaintextAtLevelOne(1, 75)
+                            .inThisJvm()
+                            .withSettings(settings)
+                            .withStorage(Path.of("data"), ROOMY_STORAGE)));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Script;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.sdk.Bucket;
@@ -66,7 +67,7 @@ final class BackupIT {
         long[] acknowledged;
         Instant expiry;
         try (Cluster source = start("source", FULL ? 3 : 1, 81);
-                QuorateClient client = client(source)) {
+                QuorateClient client = source.client()) {
             succeeds(source, "kvctl bucket create carts --blind-writes sibling");
             expiry = fill(client);
             succeeds(source, "kvctl bucket set carts --ttl 30d --blind-writes reject");
@@ -100,7 +101,7 @@ final class BackupIT {
         }
 
         try (Cluster target = start("target", FULL ? 5 : 2, 82);
-                QuorateClient client = client(target)) {
+                QuorateClient client = target.client()) {
             Path part = backup.resolve("part-7-0000.zst");
             flipABit(part);
             assertThat(shell(target, "kvctl backup restore backup/friday").err())
@@ -143,13 +144,6 @@ final class BackupIT {
         }
     }
 
-    private static QuorateClient client(Cluster cluster) {
-        return QuorateClient.builder()
-                .seeds(cluster.seeds())
-                .requestTimeout(Duration.ofSeconds(30))
-                .build();
-    }
-
     private static Bucket<String> carts(QuorateClient client, String name) {
         return client.bucket(name, Codec.utf8());
     }
@@ -164,15 +158,12 @@ final class BackupIT {
     /** @return a time shortly before the expiry of each cart's second value */
     private static Instant fill(QuorateClient client) {
         Bucket<String> plain = carts(client, "default");
-        for (int first = 0; first < KEYS; first += 500) {
-            IntStream.range(first, Math.min(KEYS, first + 500))
-                    .mapToObj(key -> plain.putAsync(
-                            ("k-" + key).getBytes(StandardCharsets.UTF_8),
-                            value(key),
-                            WriteOptions.DEFAULT.withAllowDuplicates(true)))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
+        Starvation.outlastEach(
+                KEYS,
+                key -> plain.putAsync(
+                        ("k-" + key).getBytes(StandardCharsets.UTF_8),
+                        value(key),
+                        WriteOptions.DEFAULT.withAllowDuplicates(true)));
         Instant expiry = Instant.now().plus(Duration.ofDays(1));
         Bucket<String> carts = carts(client, "carts");
         IntStream.range(0, CARTS).parallel().forEach(cart -> {
@@ -289,14 +280,13 @@ final class BackupIT {
                     () -> {
                         for (long round = 1; !closed; round++) {
                             long number = round;
-                            IntStream.range(0, KEYS)
-                                    .mapToObj(key -> bucket.putAsync(
+                            Starvation.outlastEach(
+                                    KEYS,
+                                    key -> bucket.putAsync(
                                                     ("w-" + key).getBytes(StandardCharsets.UTF_8),
                                                     Long.toString(number),
                                                     strict)
-                                            .thenRun(() -> acknowledged.set(key, number)))
-                                    .toList()
-                                    .forEach(CompletableFuture::join);
+                                            .thenRun(() -> acknowledged.set(key, number)));
                             LockSupport.parkNanos(BETWEEN_ROUNDS.toNanos());
                         }
                     },

@@ -66,10 +66,7 @@ final class IncrementalBackupIT {
         folder = temporary;
         ClusterPlan plan = ClusterPlan.of(3, 132);
         cluster = Cluster.start(folder.resolve("cluster"), FULL ? plan : plan.inThisJvm());
-        client = cluster.authorize(QuorateClient.builder())
-                .seeds(cluster.seeds())
-                .requestTimeout(Duration.ofSeconds(30))
-                .build();
+        client = cluster.client();
     }
 
     @AfterAll

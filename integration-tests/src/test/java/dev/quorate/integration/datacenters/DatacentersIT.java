@@ -125,8 +125,8 @@ final class DatacentersIT {
             List<String> keys =
                     IntStream.range(0, 200).mapToObj(key -> "k" + key).toList();
             try (QuorateClient client = cluster.client()) {
-                keys.forEach(key ->
-                        client.bucket("default", Codec.utf8()).put(Codec.utf8().encode(key), "v", WRITE));
+                keys.forEach(key -> Starvation.outlast(() ->
+                        client.bucket("default", Codec.utf8()).put(Codec.utf8().encode(key), "v", WRITE)));
             }
             Changes.Ring first = Changes.ring(cluster.node(1));
 
@@ -186,7 +186,9 @@ final class DatacentersIT {
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (String key : keys) {
-                assertThat(bucket.get(key, READ).orElse("missing")).as(key).isEqualTo("v");
+                assertThat(Starvation.outlast(() -> bucket.get(key, READ)).orElse("missing"))
+                        .as(key)
+                        .isEqualTo("v");
             }
         }
     }
@@ -201,12 +203,12 @@ final class DatacentersIT {
                 Set<String> counted = new TreeSet<>();
                 timed(
                         shape + ", " + level + " put",
-                        key -> counted.addAll(
-                                bucket.put(Codec.utf8().encode(key), level.name(), WRITE.withConsistency(level))
-                                        .report()
-                                        .nodes()));
+                        key -> counted.addAll(Starvation.outlast(() -> bucket.put(
+                                        Codec.utf8().encode(key), level.name(), WRITE.withConsistency(level)))
+                                .report()
+                                .nodes()));
                 Duration median = timed(shape + ", " + level + " get", key -> {
-                    Versioned<String> found = bucket.get(key, READ.withConsistency(level));
+                    Versioned<String> found = Starvation.outlast(() -> bucket.get(key, READ.withConsistency(level)));
                     assertThat(found.value()).isEqualTo(level.name());
                     counted.addAll(found.report().nodes());
                 });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.integration.cluster.SeededNode;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
@@ -182,10 +183,12 @@ class FailoverIT {
         try (QuorateClient client = client(site, token)) {
             Bucket<String> carts = client.bucket("carts", Codec.utf8());
             for (int number = first; number < first + KEYS; number++) {
-                carts.put("k" + number, cart(number, stage));
-                expected.put("k" + number, cart(number, stage));
+                String key = "k" + number;
+                String cart = cart(number, stage);
+                Starvation.outlast(() -> carts.put(key, cart));
+                expected.put(key, cart);
             }
-            carts.delete("k" + first);
+            Starvation.outlast(() -> carts.delete("k" + first));
             expected.remove("k" + first);
         }
     }
@@ -194,9 +197,10 @@ class FailoverIT {
         try (QuorateClient client = client(site, token)) {
             Bucket<String> carts = client.bucket("carts", Codec.utf8());
             for (int number = 0; number < 2 * KEYS; number++) {
-                assertThat(carts.get("k" + number).toOptional())
-                        .as("k%d in %s", number, site)
-                        .isEqualTo(Optional.ofNullable(expected.get("k" + number)));
+                String key = "k" + number;
+                assertThat(Starvation.outlast(() -> carts.get(key)).toOptional())
+                        .as("%s in %s", key, site)
+                        .isEqualTo(Optional.ofNullable(expected.get(key)));
             }
         }
     }

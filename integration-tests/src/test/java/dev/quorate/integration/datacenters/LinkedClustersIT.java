@@ -345,10 +345,10 @@ final class LinkedClustersIT {
                 .until(() -> east.total("link_stuck_keys") == 1);
         System.out.print(TEST + ": 100 of 100 other keys arrived\n" + east.succeeds("link", "status"));
 
-        // A read returns only as many siblings as fit into an answer.
-        await("one value").atMost(PATIENCE).until(() -> {
+        // A read returns only as many siblings as fit into an answer, and a slow disk refuses so large a record.
+        await("one value").atMost(PATIENCE).untilAsserted(() -> {
             east.succeeds("key", "resolve", "large", "--bucket", "piles", "--value", "resolved");
-            return east.succeeds("get", "large", "--bucket", "piles").startsWith("resolved");
+            assertThat(east.succeeds("get", "large", "--bucket", "piles")).startsWith("resolved");
         });
         sites.awaitUp(PATIENCE);
         assertThat(west.succeeds("get", "large", "--bucket", "piles")).startsWith("resolved");

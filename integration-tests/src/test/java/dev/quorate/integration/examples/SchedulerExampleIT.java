@@ -159,10 +159,7 @@ final class SchedulerExampleIT {
     }
 
     private ClusterNode firstOwner(String key) {
-        try (QuorateClient client = cluster.authorize(QuorateClient.builder())
-                .seeds(cluster.seeds())
-                .requestTimeout(Duration.ofSeconds(30))
-                .build()) {
+        try (QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("scheduler");
             // A client names owners only after its first answer.
             var unused = bucket.get(key);

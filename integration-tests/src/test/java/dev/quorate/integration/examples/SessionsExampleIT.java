@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.integration.sdk.Sdk;
 import dev.quorate.sdk.Codec;
@@ -143,12 +144,12 @@ final class SessionsExampleIT {
                 ReadOptions.DEFAULT.withConsistency(Consistency.ALL).withTimeout(Duration.ofSeconds(30));
         try (QuorateClient client = cluster.client()) {
             for (Shopper session : sessions) {
-                assertThat(client.bucket("sessions")
-                                .get(session.key(), allOwners)
+                assertThat(Starvation.outlast(() -> client.bucket("sessions").get(session.key(), allOwners))
                                 .siblings())
                         .as("the login %s", session.key())
                         .isEmpty();
-                session.assertIsTheCart(client.bucket("carts", Codec.utf8()).items(session.key(), allOwners));
+                session.assertIsTheCart(Starvation.outlast(
+                        () -> client.bucket("carts", Codec.utf8()).items(session.key(), allOwners)));
             }
         }
     }

@@ -9,6 +9,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.LimpCause;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -78,9 +79,9 @@ final class LimpingOperationsIT {
                         .isPositive();
                 assertThat(stalled.metric("share_ratio")).isZero();
                 assertThat(check(stalled, "/fitz")).isEqualTo(503);
+                assertThat(check(stalled, "/servingz")).isEqualTo(200);
+                assertThat(check(stalled, "/readyz")).isEqualTo(200);
             });
-            assertThat(check(stalled, "/servingz")).isEqualTo(200);
-            assertThat(check(stalled, "/readyz")).isEqualTo(200);
 
             stalled.heal();
             await().pollInterval(POLL).untilAsserted(() -> {
@@ -156,15 +157,15 @@ final class LimpingOperationsIT {
         return channel;
     }
 
-    /** Throws if a call fails. */
+    /** Throws if a call fails for another reason than a busy machine. */
     private static void read(ManagedChannel channel) {
         GetRequest get = GetRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("absent"))
                 .build();
         for (int calls = 0; calls < 50; calls++) {
-            assertThat(KvServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(Patience.LIMIT)
-                            .get(get)
+            assertThat(Starvation.outlast(() -> KvServiceGrpc.newBlockingStub(channel)
+                                    .withDeadlineAfter(Patience.LIMIT)
+                                    .get(get))
                             .getSiblingsList())
                     .isEmpty();
         }

@@ -32,7 +32,7 @@ final class OldCopyIT {
             ClusterNode current = cluster.node(1);
             ClusterNode behind = cluster.node(2);
             ClusterNode copied = cluster.node(3);
-            succeeds(current, "mput changed=old deleted=old --w 3");
+            writeAtAll("mput changed=old deleted=old");
             assertThat(behind.stop()).isZero();
             assertThat(copied.stop()).isZero();
             Path declared = copy(copied.folder().resolve("data"), folder.resolve("declared"));

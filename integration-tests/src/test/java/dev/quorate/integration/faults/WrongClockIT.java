@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.ShiftedClock;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -15,6 +16,7 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -50,14 +52,15 @@ final class WrongClockIT {
                 Bucket<String> carts = client.bucket("carts", Codec.utf8());
                 Bucket<String> payments = client.bucket("payments", Codec.utf8());
                 for (String key : KEYS) {
-                    carts.updateSet(key, List.of("book"), List.of(), EXPIRING);
-                    payments.putIfAbsent(key, "paid", EXPIRING);
+                    Starvation.outlast(() -> carts.updateSet(key, List.of("book"), List.of(), EXPIRING));
+                    Starvation.outlast(() -> payments.putIfAbsent(key, "paid", EXPIRING));
                 }
 
                 clock.shift(ERROR);
                 for (String key : KEYS) {
-                    carts.updateSet(key, List.of("pen"), List.of(), EXPIRING);
-                    assertThat(payments.get(key).value()).isEqualTo("paid");
+                    Starvation.outlast(() -> carts.updateSet(key, List.of("pen"), List.of(), EXPIRING));
+                    assertThat(Starvation.outlast(() -> payments.get(key)).value())
+                            .isEqualTo("paid");
                 }
                 assertShown(cluster, wrong);
                 assertTakesNewConnections(cluster, wrong);
@@ -65,8 +68,10 @@ final class WrongClockIT {
                 clock.shift(Duration.ZERO);
                 await().pollInterval(POLL).until(() -> Math.abs(wrong.metric("clock_offset_seconds")) < 1);
                 for (String key : KEYS) {
-                    assertThat(carts.members(key)).containsExactly("book", "pen");
-                    assertThat(payments.get(key).value()).isEqualTo("paid");
+                    assertThat(Starvation.<Collection<String>>outlast(() -> carts.members(key)))
+                            .containsExactly("book", "pen");
+                    assertThat(Starvation.outlast(() -> payments.get(key)).value())
+                            .isEqualTo("paid");
                 }
             }
             for (ClusterNode node : cluster.nodes()) {

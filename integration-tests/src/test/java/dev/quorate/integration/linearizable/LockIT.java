@@ -60,7 +60,7 @@ final class LockIT {
     void passesOnArgumentsFenceAndExitCode() throws IOException {
         Path file = folder.resolve("fence");
         long earlier;
-        try (QuorateClient client = client();
+        try (QuorateClient client = cluster.client();
                 Lease lease = client.bucket("locks").lease("job", Duration.ofHours(1))) {
             earlier = lease.fence();
             assertThat(exitsWith(6, "lock job -b locks -- touch", file.toString()))
@@ -98,7 +98,7 @@ final class LockIT {
         }
 
         assertThat(runs).hasContent("ran");
-        try (QuorateClient client = client()) {
+        try (QuorateClient client = cluster.client()) {
             assertThat(client.bucket("locks").get("hourly").expiresAt().orElseThrow())
                     .isBetween(began.plusSeconds(3600), Instant.now().plusSeconds(3602));
         }
@@ -268,12 +268,6 @@ final class LockIT {
     /** In a container an orphan may stay a zombie. */
     private static boolean runs(ProcessHandle process) {
         return ProcessIdentity.of(process.pid()).isPresent();
-    }
-
-    private static QuorateClient client() {
-        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
-                .requestTimeout(Duration.ofSeconds(30))
-                .build();
     }
 
     private static String exitsWith(int exitCode, String command, String... moreWords) {

@@ -11,10 +11,15 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** The failures that a busy machine may cause in a healthy cluster: overload and timeouts. Only tests on virtual time can demand that there are none. */
 public final class Starvation {
@@ -55,5 +60,33 @@ public final class Starvation {
         return await().pollInSameThread()
                 .ignoreExceptionsMatching(Starvation::explains)
                 .until(call, answer -> true);
+    }
+
+    /**
+     * Makes a call for each item, {@link Trial#IN_FLIGHT} at a time, and again for those that fail in this way. The SDK gives up after five refusals,
+     * which take half a second, and a slow disk may refuse writes for much longer.
+     */
+    public static <T> void outlastEach(List<T> items, Function<T, CompletableFuture<?>> call) {
+        for (int first = 0; first < items.size(); first += Trial.IN_FLIGHT) {
+            List<T> batch = items.subList(first, Math.min(items.size(), first + Trial.IN_FLIGHT));
+            List<CompletableFuture<?>> attempts = new ArrayList<>();
+            batch.forEach(item -> attempts.add(call.apply(item)));
+            for (int index = 0; index < batch.size(); index++) {
+                T item = batch.get(index);
+                try {
+                    attempts.get(index).join();
+                } catch (CompletionException failure) {
+                    if (!explains(failure)) {
+                        throw failure;
+                    }
+                    outlast(() -> call.apply(item).thenApply(answer -> true).join());
+                }
+            }
+        }
+    }
+
+    /** The same for the numbers from 0 on. */
+    public static void outlastEach(int count, Function<Integer, CompletableFuture<?>> call) {
+        outlastEach(IntStream.range(0, count).boxed().toList(), call);
     }
 }

@@ -19,7 +19,6 @@ import dev.quorate.simulation.check.HistoryChecker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,7 +32,7 @@ final class GrowthIT {
     private static final int KEYS = Integer.getInteger("keys", FULL ? 100_000 : 1_000);
     private static final int SLOTS = Integer.getInteger("slots", FULL ? 1024 : 64);
     private static final int CLIENTS = 4;
-    private static final int READS_AT_ONCE = 128;
+
     private static final String VALUE = "v".repeat(100);
 
     @TempDir
@@ -116,12 +115,11 @@ final class GrowthIT {
     private static void assertAllAreThere(Cluster cluster, List<String> keys) {
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            for (int from = 0; from < keys.size(); from += READS_AT_ONCE) {
-                var reads = keys.subList(from, Math.min(keys.size(), from + READS_AT_ONCE)).stream()
-                        .collect(Collectors.toMap(key -> key, key -> bucket.getAsync(key)));
-                reads.forEach((key, read) ->
-                        assertThat(read.join().orElse("absent")).as(key).isEqualTo(VALUE));
-            }
+            Starvation.outlastEach(
+                    keys,
+                    key -> bucket.getAsync(key)
+                            .thenAccept(found ->
+                                    assertThat(found.orElse("absent")).as(key).isEqualTo(VALUE)));
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.sdk.QuorateClient;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class StrangersIT {
                     .seeds(cluster.node(1).clientAddress())
                     .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
                     .build()) {
-                var written = client.bucket("default").put("k", new byte[] {1});
+                var written = Starvation.outlast(() -> client.bucket("default").put("k", new byte[] {1}));
                 assertThat(written.report().nodes()).containsExactlyInAnyOrder("n1", "n2");
             }
             assertThat(cluster.node(1).logText()).contains("CLUSTER_MISMATCH").doesNotContain("ERROR", "\tat ");

@@ -9,6 +9,7 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -44,7 +45,8 @@ final class BitFlipIT {
                 QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (int i = 0; i < KEYS; i++) {
-                bucket.put("key" + i, value(i), WriteOptions.DEFAULT.withW(3));
+                int number = i;
+                Starvation.outlast(() -> bucket.put("key" + number, value(number), WriteOptions.DEFAULT.withW(3)));
             }
             ClusterNode node = cluster.node(2);
             sparingly("everything is in LMDB").until(() -> {
@@ -115,7 +117,7 @@ final class BitFlipIT {
 
     /** Reads one replica, at the damaged node. */
     private static List<String> valuesAt(ClusterNode node, String key) {
-        return node.askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
+        return Starvation.outlast(() -> node.askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(Patience.LIMIT)
                 .get(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
@@ -124,6 +126,6 @@ final class BitFlipIT {
                 .getSiblingsList()
                 .stream()
                 .map(sibling -> sibling.getValue().toStringUtf8())
-                .toList());
+                .toList()));
     }
 }

@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.CreateBucketRequest;
@@ -27,6 +28,7 @@ import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,11 +36,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -149,37 +150,52 @@ final class LifecycleIT {
                 PutRequest.Builder put =
                         PutRequest.newBuilder().setBucket("created").setKey(ByteString.copyFromUtf8("race" + race));
                 put.getOptionsBuilder().setIfAbsent(true);
-                long alone = IntStream.range(0, WRITERS)
-                        .mapToObj(writer -> KvServiceGrpc.newFutureStub(channels.get(writer % channels.size()))
-                                .withDeadlineAfter(Patience.LIMIT)
-                                .put(put.build()))
-                        .toList()
-                        .stream()
-                        .filter(LifecycleIT::isAlone)
-                        .count();
+                Set<Integer> lone = ConcurrentHashMap.newKeySet();
+                Starvation.outlastEach(
+                        WRITERS,
+                        writer -> isAlone(channels.get(writer % channels.size()), put.build())
+                                .thenAccept(isAlone -> {
+                                    if (isAlone) {
+                                        lone.add(writer);
+                                    }
+                                }));
+                int alone = lone.size();
                 assertThat(alone).as("writers that are alone in race %d", race).isLessThanOrEqualTo(1);
-                won += (int) alone;
+                won += alone;
             }
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }
         System.out.printf("%s: %d races of %d writers: one was alone in %d, never two%n", TEST, races, WRITERS, won);
-        assertThat(client.bucket("created", Codec.utf8())
-                        .putIfAbsent("no race", VALUE, WriteOptions.DEFAULT.withW(3))
+        assertThat(Starvation.outlast(() -> client.bucket("created", Codec.utf8())
+                                .putIfAbsent("no race", VALUE, WriteOptions.DEFAULT.withW(3)))
                         .report()
                         .alone())
                 .isTrue();
     }
 
-    private static boolean isAlone(Future<PutResponse> answer) {
-        try {
-            return answer.get().getReport().getAlone();
-        } catch (ExecutionException | InterruptedException refused) {
-            assertThat(Status.fromThrowable(refused).getCode())
-                    .as("%s", refused)
-                    .isEqualTo(Status.Code.FAILED_PRECONDITION);
-            return false;
-        }
+    /** Fails at any refusal but that of the condition. */
+    private static CompletableFuture<Boolean> isAlone(ManagedChannel channel, PutRequest put) {
+        CompletableFuture<Boolean> alone = new CompletableFuture<>();
+        KvServiceGrpc.newStub(channel).withDeadlineAfter(Patience.LIMIT).put(put, new StreamObserver<>() {
+            @Override
+            public void onNext(PutResponse answer) {
+                alone.complete(answer.getReport().getAlone());
+            }
+
+            @Override
+            public void onError(Throwable refused) {
+                if (Status.fromThrowable(refused).getCode() == Status.Code.FAILED_PRECONDITION) {
+                    alone.complete(false);
+                } else {
+                    alone.completeExceptionally(refused);
+                }
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return alone;
     }
 
     private void aScanGivesEachKeyOnceWhileANodeJoinsAndOneLeaves() throws IOException {
@@ -225,12 +241,7 @@ final class LifecycleIT {
     void deletedKeysAreCollectedOnAllNodes() {
         List<String> keys = Filling.write(TEST, cluster, 100_000, VALUE);
         Bucket<String> bucket = client.bucket("default", Codec.utf8());
-        for (int from = 0; from < keys.size(); from += 100) {
-            CompletableFuture.allOf(keys.subList(from, from + 100).stream()
-                            .map(bucket::deleteAsync)
-                            .toArray(CompletableFuture[]::new))
-                    .join();
-        }
+        Starvation.outlastEach(keys, bucket::deleteAsync);
         long beganNanos = System.nanoTime();
         await().atMost(Duration.ofMinutes(40))
                 .pollInterval(Duration.ofSeconds(5))

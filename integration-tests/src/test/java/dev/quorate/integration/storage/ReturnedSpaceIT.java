@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.sdk.Bucket;
@@ -23,9 +24,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 final class ReturnedSpaceIT {
     private static final int KEYS = 1000;
-    private static final int IN_FLIGHT = 20;
 
     @TempDir
     private Path folder;
@@ -70,7 +68,7 @@ final class ReturnedSpaceIT {
             cluster.administer("bucket", "drop", "old", "--yes");
             awaitAtMost(node, 0.7 * full, Patience.LIMIT);
 
-            forEach(KEYS / 2, key -> kept.deleteAsync("key-" + key));
+            Starvation.outlastEach(KEYS / 2, key -> kept.deleteAsync("key-" + key));
             awaitAtMost(node, 0.4 * full, Patience.LIMIT);
 
             cluster.join(3);
@@ -80,7 +78,7 @@ final class ReturnedSpaceIT {
                 assertThat(spare.length()).isLessThan(fullSpare / 2);
                 assertThat(node.metric("storage_live_bytes")).isLessThan(usage.getLiveBytes() / 2.0);
             });
-            forEach(
+            Starvation.outlastEach(
                     KEYS,
                     key -> kept.getAsync("key-" + key)
                             .thenAccept(found -> assertThat(found.isPresent() ? found.value() : "")
@@ -115,7 +113,8 @@ final class ReturnedSpaceIT {
     }
 
     private static void fill(Bucket<String> bucket, WriteOptions options) {
-        forEach(KEYS, key -> bucket.putAsync(("key-" + key).getBytes(StandardCharsets.UTF_8), value(key), options));
+        Starvation.outlastEach(
+                KEYS, key -> bucket.putAsync(("key-" + key).getBytes(StandardCharsets.UTF_8), value(key), options));
     }
 
     /** Of 1 KB and of 4 KB, by turns. */
@@ -123,12 +122,6 @@ final class ReturnedSpaceIT {
         byte[] random = new byte[key % 2 == 0 ? 750 : 3000];
         new Random(key).nextBytes(random);
         return Base64.getEncoder().encodeToString(random);
-    }
-
-    private static void forEach(int keys, IntFunction<CompletableFuture<?>> request) {
-        for (int first = 0; first < keys; first += IN_FLIGHT) {
-            IntStream.range(first, first + IN_FLIGHT).mapToObj(request).toList().forEach(CompletableFuture::join);
-        }
     }
 
     private static long compacted(Cluster cluster, String result) {

@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 final class SmallBucketIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("lifecycle.full") ? 200_000 : 4_000);
-    private static final int WRITES_AT_ONCE = 100;
-    private static final int SMALL_KEYS = KEYS / WRITES_AT_ONCE;
+    private static final int LARGE_PER_SMALL = 100;
+    private static final int SMALL_KEYS = KEYS / LARGE_PER_SMALL;
     private static final int SWEPT_PER_SECOND = 1000;
 
     @Test
@@ -39,11 +38,8 @@ final class SmallBucketIT {
             Bucket<String> small = client.bucket("small", Codec.utf8());
             for (int round = 0; round < SMALL_KEYS; round++) {
                 String key = "k" + round;
-                CompletableFuture.allOf(IntStream.range(0, WRITES_AT_ONCE)
-                                .mapToObj(number -> large.putAsync(key + "/" + number, "v"))
-                                .toArray(CompletableFuture<?>[]::new))
-                        .join();
-                small.put(key, "v");
+                Starvation.outlastEach(LARGE_PER_SMALL, number -> large.putAsync(key + "/" + number, "v"));
+                Starvation.outlast(() -> small.put(key, "v"));
             }
             sparingly("all nodes have runs")
                     .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("storage_runs") > 0));
