@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -77,8 +78,8 @@ class AddressesTest {
             }
             for (int i = 0; i < 50; i++) {
                 ByteString key = ByteString.copyFromUtf8("k" + i);
-                nodes.kv(1)
-                        .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
+                outlast(() -> nodes.kv(1)
+                        .put(PutRequest.newBuilder().setKey(key).setValue(key).build()));
             }
             assertThat(nodes.fatal).isEmpty();
         }

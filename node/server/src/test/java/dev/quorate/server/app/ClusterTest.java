@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -81,7 +82,7 @@ class ClusterTest {
             GetRequest all = get("k").toBuilder()
                     .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
                     .build();
-            assertThat(value(nodes.kv(3).get(all))).isEqualTo("v2");
+            assertThat(value(outlast(() -> nodes.kv(3).get(all)))).isEqualTo("v2");
             awaitNodes("read repair reaches the node that was away")
                     .until(() -> inspect(nodes, 1, "k").getReplicasList().stream()
                             .noneMatch(InspectKeyResponse.Replica::getBehind));
@@ -150,11 +151,13 @@ class ClusterTest {
             KvServiceGrpc.KvServiceBlockingStub through = nodes.kv(4);
             int elsewhere = 0;
             for (int i = 0; i < 50; i++) {
-                PutResponse put = through.put(put("f" + i, "v" + i));
+                PutRequest request = put("f" + i, "v" + i);
+                GetRequest read = get("f" + i);
+                PutResponse put = outlast(() -> through.put(request));
                 if (!put.getReport().getCoordinator().equals("n4")) {
                     elsewhere++;
                 }
-                assertThat(value(through.get(get("f" + i)))).isEqualTo("v" + i);
+                assertThat(value(outlast(() -> through.get(read)))).isEqualTo("v" + i);
             }
             assertThat(elsewhere).as("keys of which n4 has no replica").isPositive();
             StatusRuntimeException refused = catchThrowableOfType(

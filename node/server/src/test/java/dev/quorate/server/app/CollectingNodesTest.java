@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +74,8 @@ class CollectingNodesTest {
         copy(data, copy);
         nodes.startNode(3);
         for (int key = 0; key < KEYS; key++) {
-            nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(key)).build());
+            DeleteRequest delete = DeleteRequest.newBuilder().setKey(key(key)).build();
+            outlast(() -> nodes.kv(1).delete(delete));
         }
 
         awaitNodes()

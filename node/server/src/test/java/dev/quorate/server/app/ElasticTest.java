@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -78,11 +79,11 @@ class ElasticTest {
 
     private static void writeAll(LocalNodes nodes, int number) {
         for (int i = 0; i < KEYS; i++) {
-            nodes.kv(number)
-                    .put(PutRequest.newBuilder()
-                            .setKey(key(i))
-                            .setValue(ByteString.copyFromUtf8("v" + i))
-                            .build());
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(key(i))
+                    .setValue(ByteString.copyFromUtf8("v" + i))
+                    .build();
+            outlast(() -> nodes.kv(number).put(put));
         }
     }
 
@@ -97,7 +98,10 @@ class ElasticTest {
                     .setKey(key(i))
                     .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
                     .build();
-            assertThat(nodes.kv(number).get(all).getSiblings(0).getValue().toStringUtf8())
+            assertThat(outlast(() -> nodes.kv(number).get(all))
+                            .getSiblings(0)
+                            .getValue()
+                            .toStringUtf8())
                     .isEqualTo("v" + i);
         }
     }

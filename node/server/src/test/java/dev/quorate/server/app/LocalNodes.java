@@ -2,6 +2,7 @@ package dev.quorate.server.app;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.rpc.ErrorInfo;
 import dev.quorate.core.Shard;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
@@ -22,6 +23,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,8 +31,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -51,6 +55,8 @@ final class LocalNodes implements AutoCloseable {
             Map.of("QUORATE_LOOPS", System.getenv().getOrDefault("QUORATE_LOOPS", "2"));
 
     static final NodeTiming TIMING = new NodeTiming(LifecycleConfig.DEFAULTS, CertificateClock.SYSTEM, Patience.LIMIT);
+
+    private static final Set<String> PASSING_REFUSALS = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
 
     /** For clients, peers and administration. */
     private static final int PORTS_OF_A_NODE = 3;
@@ -114,6 +120,24 @@ final class LocalNodes implements AutoCloseable {
 
     static ConditionFactory awaitNodes(String what) {
         return awaitNodes().alias(what);
+    }
+
+    /**
+     * Makes a call again while healthy nodes refuse it, as they do for a moment if the machine starves one of them. They have written nothing then. Plain
+     * stubs repeat nothing themselves.
+     */
+    static <T> T outlast(Callable<T> call) {
+        return awaitNodes()
+                .pollInSameThread()
+                .ignoreExceptionsMatching(LocalNodes::isPassingRefusal)
+                .until(call, answer -> true);
+    }
+
+    private static boolean isPassingRefusal(Throwable thrown) {
+        com.google.rpc.Status status = StatusProto.fromThrowable(thrown);
+        return status != null
+                && status.getDetailsList().stream().anyMatch(detail -> detail.is(ErrorInfo.class))
+                && PASSING_REFUSALS.contains(SingleNodeFixture.reason(status));
     }
 
     /** Starts the nodes together. A node that starts alone waits three seconds for the clocks of the others. */

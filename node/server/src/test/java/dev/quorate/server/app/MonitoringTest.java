@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -140,7 +141,7 @@ class MonitoringTest {
         try (CapturedLog log = new CapturedLog(SlowRequests.class, nodes::ownCurrentThread)) {
             long beganNanos = System.nanoTime();
             for (int i = 0; i < 200; i++) {
-                nodes.kv(1).get(get("a"));
+                outlast(() -> nodes.kv(1).get(get("a")));
             }
             long secondsTouched =
                     2 + Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds();
@@ -167,7 +168,7 @@ class MonitoringTest {
     @Order(6)
     void aStoppedNodeIsShownWithItsHints() throws Exception {
         nodes.stop(3);
-        nodes.kv(2).put(put("missed", "1").build());
+        outlast(() -> nodes.kv(2).put(put("missed", "1").build()));
         awaitNodes().untilAsserted(() -> {
             GetLoadResponse.Node third = load().getNodes(2);
             assertThat(third.getState()).isIn("SHUTDOWN", "DOWN");

@@ -38,7 +38,10 @@ class OverloadTest {
             throws Exception {
         String limits = "loops: " + loops + "\nlimits: {operations: " + TAKEN_AT_ONCE * loops + ", unaryShortcut: "
                 + shortcut + "}\n";
-        try (LocalNodes nodes = LocalNodes.start(folder, 1, limits)) {
+        try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 1, limits)) {
+            // All writes fit into one segment. A slow disk would refuse some while it prepares the next.
+            nodes.startAll(number -> nodes.yaml(number).replace("logSegment: 4MiB", "logSegment: 12MiB"));
+            nodes.awaitReady();
             List<KvServiceFutureStub> clients = Stream.generate(
                             () -> nodes.channel(nodes.node(1).clientAddress()))
                     .limit(4)

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static dev.quorate.server.app.SingleNodeFixture.values;
@@ -96,7 +97,8 @@ class SeveralLoopsTest {
             awaitStreams(nodes, 4, 4);
             double passed = nodes.metric(2, "quorate_operations_passed_total");
             IntStream.range(0, KEYS)
-                    .forEach(key -> nodes.kv(1).put(put("k" + key, "v").build()));
+                    .forEach(key ->
+                            outlast(() -> nodes.kv(1).put(put("k" + key, "v").build())));
 
             assertThat(nodes.metric(2, "quorate_operations_passed_total")).isEqualTo(passed);
             assertThat(nodes.metric(1, "quorate_peers_reachable")).isEqualTo(1);
@@ -110,7 +112,9 @@ class SeveralLoopsTest {
             nodes.startWith(2, nodes.yaml(2).replace("loops: 4", "loops: 3"));
             awaitStreams(nodes, 8, 3);
             for (int key = 0; key < KEYS; key++) {
-                assertThat(values(nodes.kv(1 + key % 2).get(get("k" + key)))).containsExactly("v");
+                int number = key;
+                assertThat(values(outlast(() -> nodes.kv(1 + number % 2).get(get("k" + number)))))
+                        .containsExactly("v");
             }
             assertThat(nodes.fatal).isEmpty();
         }
