@@ -82,6 +82,9 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     /** While room is short, deletions reach LMDB after this time, which is when they give pages back. */
     private static final long SHORT_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The threads get this long to end even if the last flush has used up the time. On a busy machine, idle ones need a while too. */
+    private static final long LEAST_MILLIS_FOR_THREADS = 3000;
+
     private final SharedStorage shared;
     private final StorageConfig config;
     private final EventLoop loop;
@@ -488,7 +491,8 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                     config.directory(),
                     incomplete);
         }
-        shared.close(Math.max(100, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        shared.close(Math.max(LEAST_MILLIS_FOR_THREADS, leftMillis));
     }
 
     private CompletionStage<?> end() {
