@@ -37,13 +37,14 @@ public final class Fuzzing {
 
     private static final long BYTES_PER_INPUT_BYTE = 256;
 
-    /**
-     * Limit for the processor time. Compiler threads and garbage collections must not count, so slow inputs are
-     * measured again.
-     */
+    /** Limit for the processor time of the decoding thread, so that neither compilers nor other programs count. */
     private static final long NANOS_FOR_ANY_INPUT = 20_000_000;
 
     private static final long NANOS_PER_INPUT_BYTE = 20_000;
+
+    /** So many that a page fault or another single delay hardly moves their mean. */
+    private static final int MEASURED_DECODINGS = 32;
+
     private static final int[] EDGES = {0, 1, 0x7f, 0x80, 0xff};
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -114,8 +115,31 @@ public final class Fuzzing {
     }
 
     private boolean accepts(byte[] input) throws Throwable {
+        Cost first = decode(input, 1);
+        if (!isWithinLimits(first, input)) {
+            // That decoding may have loaded classes. It serves as the warm-up, and one measurement decides.
+            Cost warm = decode(input, MEASURED_DECODINGS);
+            if (!isWithinLimits(warm, input)) {
+                throw new AssertionError(warm.bytes() + " bytes allocated and " + warm.nanos() / 1000 + " µs spent on "
+                        + input.length + " bytes of input");
+            }
+        }
+        return first.accepted();
+    }
+
+    private boolean isWithinLimits(Cost cost, byte[] input) {
+        return cost.bytes() <= freeBytes + BYTES_PER_INPUT_BYTE * input.length
+                && cost.nanos() <= NANOS_FOR_ANY_INPUT + NANOS_PER_INPUT_BYTE * input.length;
+    }
+
+    /** The mean allocations and processor time of this thread for one decoding. */
+    private record Cost(boolean accepted, long bytes, long nanos) {}
+
+    private Cost decode(byte[] input, int times) throws Throwable {
         boolean accepted = false;
-        for (int attempt = 0; ; attempt++) {
+        long bytes = 0;
+        long nanos = 0;
+        for (int i = 0; i < times; i++) {
             // The decoder may keep the array, or write to it.
             byte[] own = input.clone();
             long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
@@ -128,18 +152,10 @@ public final class Fuzzing {
                     throw refused;
                 }
             }
-            long nanos = THREADS.getCurrentThreadCpuTime() - nanosBefore;
-            long bytes = THREADS.getCurrentThreadAllocatedBytes() - bytesBefore;
-            boolean frugal = bytes <= freeBytes + BYTES_PER_INPUT_BYTE * input.length;
-            boolean quick = nanos <= NANOS_FOR_ANY_INPUT + NANOS_PER_INPUT_BYTE * input.length;
-            if (frugal && quick) {
-                return accepted;
-            }
-            if (attempt == 3) {
-                throw new AssertionError(bytes + " bytes allocated and " + nanos / 1000 + " µs spent on " + input.length
-                        + " bytes of input");
-            }
+            nanos += THREADS.getCurrentThreadCpuTime() - nanosBefore;
+            bytes += THREADS.getCurrentThreadAllocatedBytes() - bytesBefore;
         }
+        return new Cost(accepted, bytes / times, nanos / times);
     }
 
     private byte[] damage(SplittableRandom random, byte[] original) {
