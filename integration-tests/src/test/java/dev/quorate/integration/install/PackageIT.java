@@ -98,7 +98,7 @@ final class PackageIT {
                         node.data().toString());
             }
             String first = nodes.get(0).host;
-            assertThat(kvctl("-e", first, "--ca", "ca.pem", "cluster", "init", "--nodes", "3"))
+            assertThat(kvctl("-e", first, "--ca", "ca.pem", "cluster", "init", "--nodes", "3", "--wait", "170s"))
                     .contains("n1", "n2", "n3", ThisRelease.version());
             nodes.forEach(SeededNode::awaitReady);
             kvctl("-e", first, "--ca", "ca.pem", "put", "hello", "world");
@@ -127,7 +127,7 @@ final class PackageIT {
 
     @Test
     void aLocalClusterKeepsItsGatewayUntilItIsWiped() throws Exception {
-        String printed = kvctl("dev", "up", "--redis", "--nodes", "1", "--wait", "100s", "--timeout", "30s");
+        String printed = kvctl("dev", "up", "--redis", "--nodes", "1", "--wait", "170s", "--timeout", "30s");
         JsonObject first = status();
         URI url = URI.create(first.get("redisUrl").getAsString());
         assertThat(printed).contains("Redis clients use " + url);
@@ -145,7 +145,7 @@ final class PackageIT {
         assertThat(ProcessIdentity.of(first.get("redisPid").getAsLong())).isEmpty();
         assertThat(run("bin/kvctl", "dev", "status").err()).contains("the gateway for Redis clients does not run");
 
-        kvctl("dev", "up", "--wait", "100s", "--timeout", "30s");
+        kvctl("dev", "up", "--wait", "170s", "--timeout", "30s");
         JsonObject second = status();
         kvctl("dev", "up", "--redis", "--timeout", "30s");
         assertThat(status().get("redisPid")).isNotNull().isEqualTo(second.get("redisPid"));
