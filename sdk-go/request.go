@@ -50,6 +50,10 @@ func isWrite(request proto.Message) bool {
 func withNextAttempt(write proto.Message) proto.Message {
 	next := proto.Clone(write).(writeRequest)
 	next.GetOptions().Attempt++
+	if deletion, ok := next.(*kvpb.DeleteRequest); ok && len(deletion.GetContext()) == 0 {
+		// The node then reports a value that the retry could not remove.
+		deletion.Options.Carried = true
+	}
 	return next
 }
 

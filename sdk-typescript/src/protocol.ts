@@ -62,7 +62,14 @@ export function isCompareAndSet(request: Request): boolean {
 /** Returns a copy of a write that has this attempt number. Other requests have no such number. */
 export function numbered<R extends Request>(request: R, attempt: number): R {
   if (!isWrite(request) || request.message.options.attempt === attempt) return request;
-  return { ...request, message: { ...request.message, options: { ...request.message.options, attempt } } };
+  const options = { ...request.message.options, attempt };
+  // The node then reports a value that the retry could not remove.
+  if (isDeleteWithoutContext(request)) options.carried = true;
+  return { ...request, message: { ...request.message, options } };
+}
+
+function isDeleteWithoutContext(request: Request): boolean {
+  return request.kind === 'delete' && request.message.context.length === 0;
 }
 
 /** Returns a copy of a write that has this window, if there is one. */

@@ -279,6 +279,9 @@ class Call(Generic[Response]):
     def _count_attempt(self, request: pb.PutRequest | pb.DeleteRequest | pb.IncrementRequest | pb.UpdateSetRequest) -> None:
         """Tells the next node that an earlier attempt may have been applied."""
         request.options.attempt += 1
+        if isinstance(request, pb.DeleteRequest) and not request.context:
+            # The node then reports a value that the retry could not remove.
+            request.options.carried = True
         self.encoded = request.SerializeToString()
 
     def _spend_budget(self, router: Router) -> None:

@@ -263,9 +263,11 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
         boolean seenNothing =
                 context.isEmpty() && !ifAbsent && explicitContext != null && type() == BucketType.SIBLINGS;
+        // Marked as carried, the retry of a delete reports a value that it could not remove.
+        boolean repeatsDelete = encoded == null && possiblyApplied > 0;
         wireOptions
                 .setIfAbsent(ifAbsent)
-                .setCarried(explicitContext == null && !context.isEmpty())
+                .setCarried(explicitContext == null && (repeatsDelete || !context.isEmpty()))
                 .setAttempt((seenNothing ? 2 : 1) + possiblyApplied);
         setWindow(wireOptions);
         if (encoded == null) {
