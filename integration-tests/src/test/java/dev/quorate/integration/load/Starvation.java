@@ -38,7 +38,14 @@ public final class Starvation {
             return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
                     || REASONS.stream().anyMatch(reason -> reason.name().equals(reasonOf(status)));
         }
-        return failure instanceof QuorateException refused && REASONS.contains(refused.reason());
+        return failure instanceof QuorateException refused
+                && (REASONS.contains(refused.reason()) || isIncompleteDelete(refused));
+    }
+
+    /** A plain delete reports these failures in another way if they hit its read or its second write, or if its retry meets a value. */
+    private static boolean isIncompleteDelete(QuorateException failure) {
+        return failure.reason() == Reason.OUTCOME_UNKNOWN
+                && failure.details().getOrDefault("cause", "").contains("may still hold a value");
     }
 
     private static String reasonOf(StatusRuntimeException failure) {

@@ -43,6 +43,19 @@ final class FormerSdksIT {
     }
 
     @TestFactory
+    Stream<DynamicTest> theSdksWithoutSharesWorkWithTheseNodes() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_SHARES, folder.resolve("without-shares"));
+        Situation groups = Situation.of(
+                "Groups: an earlier SDK reads and writes keys, and gets no scan that it would resume at the wrong place",
+                "use {bucket: messages}",
+                "put {value: v}",
+                "get -> {value: v}",
+                "scan {prefix: '$'} -> {error: WRONG_BUCKET_TYPE}");
+        Stream<Situation> situations = former.situations().stream().filter(Situation::isQuickAndDirect);
+        return SituationTests.of(Stream.concat(situations, Stream.of(groups)), former.allSdks(), nodes);
+    }
+
+    @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
         FormerSdks previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
         Stream<Situation> situations = previous.situations().stream().filter(Situation::meetsThePreviousRelease);

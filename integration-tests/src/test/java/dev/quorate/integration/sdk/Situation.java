@@ -108,7 +108,7 @@ record Situation(String name, List<Line> lines) {
      * What is worth repeating between releases. The relay would stand where their differences are, and waits, scans of many keys and TLS take time but do not
      * differ.
      */
-    private boolean isQuickAndDirect() {
+    boolean isQuickAndDirect() {
         return !usesTheRelay()
                 && !disturbsNodes()
                 && !writesThousandsOfKeys()
@@ -124,6 +124,10 @@ record Situation(String name, List<Line> lines) {
     /** Groups are the same in both releases, whereas repeated writes have windows only in this one. */
     boolean meetsThePreviousRelease() {
         return (isQuickAndDirect() && !name.startsWith("Groups:")) || name.equals(REPEATED_WRITES);
+    }
+
+    static Situation of(String name, String... steps) {
+        return new Situation(name, Stream.of(steps).map(Line::new).toList());
     }
 
     Situation with(UnaryOperator<Stream<Line>> change) {
