@@ -42,7 +42,7 @@ public final class Starvation {
                 && (REASONS.contains(refused.reason()) || isIncompleteDelete(refused));
     }
 
-    /** A plain delete reports these failures in another way if they hit its read or its second write, or if its retry meets a value. */
+    /** A plain delete reports these failures in another way if they hit its read or its second write. */
     private static boolean isIncompleteDelete(QuorateException failure) {
         return failure.reason() == Reason.OUTCOME_UNKNOWN
                 && failure.details().getOrDefault("cause", "").contains("may still hold a value");
