@@ -10,7 +10,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
@@ -186,8 +185,7 @@ public final class Collector {
     }
 
     private List<NodeId> unreachable() {
-        return node.table().members().stream()
-                .map(Member::id)
+        return node.ring().state().withDisks().stream()
                 .filter(member -> !node.reachable(member))
                 .toList();
     }

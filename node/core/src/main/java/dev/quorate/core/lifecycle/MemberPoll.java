@@ -9,7 +9,6 @@ import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +63,7 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
             Duration timeout,
             Consumer<Collection<PeerReply>> then) {
         // All members, since any of them may keep an old value as a fallback (rules.md G1).
-        List<NodeId> members = ring.table().members().stream().map(Member::id).toList();
+        List<NodeId> members = ring.withDisks();
         SortedMap<NodeId, PeerReply> replies = new TreeMap<>();
         for (NodeId member : members) {
             local.node().ask(member, own, request.apply(member), timeout, reply -> {

@@ -301,6 +301,11 @@ public final class RingState {
         return active;
     }
 
+    /** The members that may own slots and have a disk, by number. Any of them may hold a record or a hint of any key. */
+    public List<NodeId> withDisks() {
+        return table.members().stream().map(Member::id).toList();
+    }
+
     public int nextNodeNumber() {
         return nextNodeNumber;
     }
