@@ -1,5 +1,9 @@
 package dev.quorate.core;
 
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.topology.Outlook;
+import dev.quorate.core.topology.ReplacementKeeper;
+import java.util.Collections;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
 import dev.quorate.core.node.NodeContext;
@@ -22,11 +26,20 @@ public final class Autoscaling {
     private final NodeContext node;
     private final Membership membership;
     private final Shards shards;
+    private final ReplacementKeeper replacements;
     private final long beganNanos;
     // Null until the node serves at level 5.
     private @Nullable WorkHistory history;
+    private Work.Condition condition = Work.Condition.UNKNOWN;
 
-    Autoscaling(NodeContext node, Membership membership, Shards shards) {
+    private record ShardSample(WorkSample work, Work.Condition condition) {
+        ShardSample(Shard shard) {
+            this(shard.sampleWork(), shard.condition());
+        }
+    }
+
+    Autoscaling(NodeContext node, Membership membership, Shards shards, ReplacementKeeper replacements) {
+        this.replacements = replacements;
         this.node = node;
         this.membership = membership;
         this.shards = shards;
@@ -56,8 +69,9 @@ public final class Autoscaling {
         node.timers()
                 .after(
                         WorkHistory.INTERVAL,
-                        () -> shards.ask(Shard::sampleWork, samples -> {
-                            history.add(WorkSample.sum(samples), node.storage().space());
+                        () -> shards.ask(ShardSample::new, samples -> {
+                            history.add(WorkSample.sum(samples.stream().map(ShardSample::work).toList()), node.storage().space());
+                            condition = Collections.max(samples.stream().map(ShardSample::condition).toList());
                             if (WorkHistory.isChanging(node.ring().state())) {
                                 history.unsettle();
                             }
@@ -84,7 +98,7 @@ public final class Autoscaling {
     private void announce(WorkHistory history) {
         Work work = history.work(node.ring().state().scaling());
         if (work != null) {
-            membership.announce(work);
+            membership.announce(node.ring().state().allows(Feature.VACANCIES) ? work.with(condition) : work);
         }
     }
 
@@ -98,7 +112,11 @@ public final class Autoscaling {
                 members.add(new ScalingMember(entry, view.work(), downFor(view)));
             }
         }
-        return new ScalingDecision(ring, members, node.clock().wallMillis() / 1000);
+        List<NodeId> lost = replacements.outlooks().stream()
+                .filter(outlook -> outlook.isOverdue() && outlook.remedy().needsMachine())
+                .map(Outlook::member)
+                .toList();
+        return new ScalingDecision(ring, members, lost, node.clock().wallMillis() / 1000);
     }
 
     private @Nullable Duration downFor(MemberView view) {

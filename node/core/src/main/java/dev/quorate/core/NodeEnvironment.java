@@ -66,9 +66,11 @@ public record NodeEnvironment(
         DeadlineWheel timers = new DeadlineWheel(clock, loop);
         metrics.gauge("deadlines_kept", "Pending timeouts", timers::size);
         PeerCalls peers = new PeerCalls(transport, timers, clock, metrics);
+        CurrentRing ring = new CurrentRing(first);
+        peers.shun(peer -> ring.state().isVacant(peer));
         return new NodeContext(
                 self,
-                new CurrentRing(first),
+                ring,
                 storage,
                 peers,
                 new ClusterClock(clock, metrics),

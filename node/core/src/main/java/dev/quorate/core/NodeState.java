@@ -11,12 +11,12 @@ public enum NodeState {
     READY,
     /** Completes operations under way, accepts no new ones from clients, and still serves peers. */
     DRAINING,
-    /** Its disk is a copy from before the floor, so it serves neither clients nor peers (rules.md G10). */
+    /** Its disk is a copy from before the floor, or was given up, so it serves neither clients nor peers (rules.md G10). */
     OLD_COPY;
 
-    /** Whether a peer gets more than pings and the ring: the node has loaded, and both are members. */
+    /** Whether a peer gets more than pings and the ring: the node has loaded, both are members, and the peer's disk was not given up (rules.md V6). */
     boolean servesPeer(NodeContext node, NodeId peer) {
         RingState ring = node.ring().state();
-        return this != STARTING && this != OLD_COPY && ring.isActive(node.self()) && ring.isActive(peer);
+        return this != STARTING && this != OLD_COPY && ring.isActive(node.self()) && ring.isActive(peer) && !ring.isVacant(peer);
     }
 }

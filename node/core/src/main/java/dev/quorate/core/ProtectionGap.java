@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.topology.Outlook;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.link.SkippedBucket;
 import dev.quorate.core.membership.MemberView;
@@ -27,6 +29,7 @@ public record ProtectionGap(String text, String next) {
         Shard first = core.shards().get(0);
         List<ProtectionGap> gaps = new ArrayList<>(ofReplicas(
                 core.whole().ring().state(), first.replica().keyspace().buckets()));
+        core.whole().replacements().outlooks().forEach(outlook -> gaps.add(ofAbsence(outlook)));
         gaps.addAll(
                 ofFeeds(core.whole().ring().state(), core.whole().membership().members()));
         for (LinkStatus link : first.links().status()) {
@@ -46,6 +49,21 @@ public record ProtectionGap(String text, String next) {
         return gaps;
     }
 
+    /** Says what the cluster will do about a member and when, or why it waits. */
+    static ProtectionGap ofAbsence(Outlook outlook) {
+        Outlook.Remedy remedy = outlook.remedy();
+        String state = outlook.isVacant() ? " is vacant, so its keys lack a replica. " : " is down. ";
+        String when = outlook.isOverdue() ? "now" : "in " + words(outlook.timeLeft().toSeconds());
+        String step = switch (remedy.action()) {
+            case REPLACE -> "The cluster replaces it " + when + ", unless transfers are paused.";
+            case VACATE -> "The cluster gives up its disk " + when + ", because " + remedy.reason() + ".";
+            case WAIT ->
+                (outlook.isOverdue() ? "The cluster does" : "It is overdue " + when + ", but the cluster will")
+                        + " not replace it, because " + remedy.reason() + ".";
+        };
+        return new ProtectionGap(outlook.member() + state + step, remedy.next());
+    }
+
     /** No page of a feed is complete while a member is away, so all cursors expire after the retention (changes.md X9). */
     static List<ProtectionGap> ofFeeds(RingState ring, List<MemberView> views) {
         List<ProtectionGap> gaps = new ArrayList<>();
@@ -61,14 +79,13 @@ public record ProtectionGap(String text, String next) {
             Duration age = view.age();
             boolean longAway = view.verdict() != MemberView.Verdict.ALIVE
                     && (age == null ? view.isDown() : 2 * age.toSeconds() >= retentionSeconds);
-            if (longAway
-                    && ring.table().members().stream()
-                            .anyMatch(member -> member.id().equals(view.node()))) {
+            if (longAway && ring.withDisks().contains(view.node())) {
+                boolean hasNoSuccessor = ring.allows(Feature.VACANCIES) && ring.withDisks().size() <= ring.table().width();
                 gaps.add(new ProtectionGap(
                         view.node() + " has been away for " + (age == null ? "an unknown time" : words(age.toSeconds()))
                                 + ". All cursors of the change feed of " + shortest.name() + " expire after "
-                                + words(retentionSeconds) + " without it: start it, or replace it.",
-                        "kvctl cluster replace " + view.node()));
+                                + words(retentionSeconds) + " without it: start it, or " + (hasNoSuccessor ? "give up its disk." : "replace it."),
+                        "kvctl cluster " + (hasNoSuccessor ? "vacate " : "replace ") + view.node()));
             }
         }
         return gaps;

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
@@ -68,6 +69,9 @@ import org.jspecify.annotations.Nullable;
  * its node only through {@link NodeServices}. Confined to its loop.
  */
 public final class Shard {
+    /** The rest of the disk lasts while a member becomes vacant and the collection catches up. */
+    private static final int FILLING_PERCENT = 70;
+
 
     private final NodeContext node;
     private final LocalReplica replica;
@@ -229,6 +233,15 @@ public final class Shard {
                 clients.operations(),
                 clients.late(),
                 !replica.records().hints().isEmpty());
+    }
+
+    Work.Condition condition() {
+        if (replica.recovering().count() > 0) {
+            return Work.Condition.RECOVERING;
+        }
+        boolean fills = node.storage().space().isUsedBy(FILLING_PERCENT)
+                || node.storage().refusal(Storage.WriteKind.CLIENT_PUT) == Storage.Pressure.STORAGE_FULL;
+        return fills && collector.status().overdueSeconds() > 0 ? Work.Condition.FILLING : Work.Condition.SOUND;
     }
 
     /** 0 to 100: how full the fullest queue of an operation is. */

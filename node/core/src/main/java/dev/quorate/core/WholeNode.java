@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.topology.MemberHealth;
+import dev.quorate.core.topology.ReplacementKeeper;
 import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
@@ -59,6 +61,7 @@ public final class WholeNode implements NodeServices {
     private final Membership membership;
     private final Timekeeper timekeeper;
     private final Topology topology;
+    private final ReplacementKeeper replacements;
     private final RingChores chores;
     private final DamageRepair damage;
     private final Autoscaling autoscaling;
@@ -95,9 +98,10 @@ public final class WholeNode implements NodeServices {
         this.lifecycle = config.lifecycle();
         this.topology = new Topology(node, config.buckets());
         topology.onOldCopy(floor -> withdraw());
+        this.replacements = topology.replacements(new Gossiped());
         this.chores = new RingChores(node, topology, membership, shards);
         this.damage = new DamageRepair(node, shards);
-        this.autoscaling = new Autoscaling(node, membership, shards);
+        this.autoscaling = new Autoscaling(node, membership, shards, replacements);
         this.outgoing = new PermitQueue(config.transfer().outgoing());
         this.incoming = new PermitQueue(config.transfer().incoming());
     }
@@ -124,6 +128,10 @@ public final class WholeNode implements NodeServices {
 
     private boolean isDown(NodeId id) {
         return membership.members().stream().anyMatch(member -> member.node().equals(id) && member.isDown());
+    }
+
+    public ReplacementKeeper replacements() {
+        return replacements;
     }
 
     public Autoscaling autoscaling() {
@@ -211,6 +219,7 @@ public final class WholeNode implements NodeServices {
             chores.start();
             damage.start();
             autoscaling.start();
+            replacements.start();
         }
     }
 
@@ -380,6 +389,28 @@ public final class WholeNode implements NodeServices {
             if (version != 0) {
                 topology.heardOf(member, RingVersion.ofPacked(version));
             }
+        }
+    }
+
+    /** What gossip says about the members, for their replacement. */
+    private final class Gossiped implements ReplacementKeeper.Members {
+        @Override
+        public SortedMap<NodeId, MemberHealth> health() {
+            SortedMap<NodeId, MemberHealth> all = new TreeMap<>();
+            for (MemberView view : membership.members()) {
+                MemberHealth.Liveness liveness = switch (view.verdict()) {
+                    case ALIVE -> MemberHealth.Liveness.ALIVE;
+                    case LOCAL_UNREACHABLE -> MemberHealth.Liveness.UNCERTAIN;
+                    case DOWN, SHUTDOWN -> MemberHealth.Liveness.DOWN;
+                };
+                all.put(view.node(), new MemberHealth(liveness, view.heartbeat(), view.work()));
+            }
+            return all;
+        }
+
+        @Override
+        public PlanScope planScope(SortedMap<NodeId, StagedChange> beside) {
+            return WholeNode.this.planScope(beside);
         }
     }
 

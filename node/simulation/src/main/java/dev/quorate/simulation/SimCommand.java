@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.plan.AbsencePlans;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.plan.GroupPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfLinearizable.class,
             SimCommand.OfLimping.class,
             SimCommand.OfPauses.class,
+            SimCommand.OfAbsences.class,
             SimCommand.OfMixed.class,
             SimCommand.OfGroups.class
         },
@@ -229,6 +231,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return PausePlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim absences}. */
+    @Command(
+            name = "absences",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters that replace their dead nodes, or give up their disks, without an operator.")
+    static final class OfAbsences extends SweepCommand {
+        OfAbsences() {
+            super("sim absences", List.of("members_", "tombstones_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return AbsencePlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return AbsencePlans.plan(seed, mostLoops);
         }
     }
 

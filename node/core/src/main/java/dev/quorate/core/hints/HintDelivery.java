@@ -246,8 +246,8 @@ public final class HintDelivery {
             giveUp(owner, target, nowNanos);
             return;
         }
-        if (!node.ring().state().isActive(owner)) {
-            // The owner has left the ring.
+        if (!node.ring().state().isActive(owner) || node.ring().state().isVacant(owner)) {
+            // The owner has left the ring, or its next disk gets everything from the other owners.
             begin(owner, target, HintPass.Purpose.GIVE_UP);
             return;
         }

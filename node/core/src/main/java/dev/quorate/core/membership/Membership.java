@@ -250,7 +250,7 @@ public final class Membership implements PeerCalls.Verdicts {
                     members.id(i),
                     self && own.announcement().status() == Announcement.Status.SHUTDOWN
                             ? Verdict.SHUTDOWN
-                            : detector.verdict(i),
+                            : node.ring().state().isVacant(members.id(i)) ? Verdict.DOWN : detector.verdict(i),
                     view.heartbeat(i),
                     self ? Duration.ZERO : heardOf ? Duration.ofNanos(detector.ageNanos(i)) : null,
                     detector.standingAccusers(i),

@@ -133,21 +133,23 @@ public final class GossipCodec {
         out.varint(work.latePercent());
         out.varint(work.busiestSlot());
         out.varint(work.busiestPercent());
-        out.varint(work.hintsWait() ? 1 : 0);
+        out.varint(2L * work.condition().ordinal() + (work.hintsWait() ? 1 : 0));
     }
 
     private static Work work(ByteReader in) {
+        long demand = in.varint();
+        long low = in.varint();
+        long peak = in.between(0, Work.MAX - Work.NO_PEAK, "peak") + Work.NO_PEAK;
+        long steadySinceSeconds = in.varint();
+        long usedMiB = in.varint();
+        long diskMiB = in.varint();
+        int latePercent = in.intBetween(0, 100, "late operations");
+        int busiestSlot = in.intBetween(0, Integer.MAX_VALUE, "slot");
+        int busiestPercent = in.intBetween(0, 100, "part of a slot");
+        Work.Condition[] conditions = Work.Condition.values();
+        int flags = in.intBetween(0, 2 * conditions.length - 1, "flags");
         return new Work(
-                in.varint(),
-                in.varint(),
-                in.between(0, Work.MAX - Work.NO_PEAK, "peak") + Work.NO_PEAK,
-                in.varint(),
-                in.varint(),
-                in.varint(),
-                in.intBetween(0, 100, "late operations"),
-                in.intBetween(0, Integer.MAX_VALUE, "slot"),
-                in.intBetween(0, 100, "part of a slot"),
-                in.between(0, 1, "flags") == 1);
+                demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, busiestSlot, busiestPercent, flags % 2 == 1, conditions[flags / 2]);
     }
 
     private static void putHeartbeat(ByteWriter out, long heartbeat) {

@@ -1,5 +1,6 @@
 package dev.quorate.core.peer;
 
+import java.util.function.Predicate;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -99,6 +100,7 @@ public final class PeerCalls {
     private final Metrics.Counter strays;
     private final Metrics.Counter timeouts;
     private Verdicts verdicts = NO_OBJECTION;
+    private Predicate<NodeId> isVacant = peer -> false;
     private long nextOperationId;
     private long lastAnswerNanos;
 
@@ -112,6 +114,11 @@ public final class PeerCalls {
         this.strays = metrics.counter("peer_answers_unmatched_total", "Late answers");
         this.timeouts = metrics.counter("peer_call_timeouts_total", "Calls that timed out");
         metrics.gauge("peer_calls_in_flight", "Calls waiting for an answer", pending::size);
+    }
+
+    /** A vacant member gets no requests, even if a process on its former disk is still connected (rules.md V6). */
+    public void shun(Predicate<NodeId> vacant) {
+        isVacant = vacant;
     }
 
     /** Lets the failure detector decide as well whether a peer is reachable. */
@@ -129,6 +136,9 @@ public final class PeerCalls {
 
     /** The reason why the peer is not reachable, in words; empty if it is. */
     public String unreachableBecause(NodeId peer) {
+        if (isVacant.test(peer)) {
+            return "it is vacant: the cluster has given up its disk";
+        }
         if (!transport.reachable(peer)) {
             return transport.unreachableBecause(peer);
         }
@@ -140,7 +150,7 @@ public final class PeerCalls {
 
     /** Whether a connection is up, even if the peer does not answer. */
     public boolean connected(NodeId peer) {
-        return transport.reachable(peer);
+        return transport.reachable(peer) && !isVacant.test(peer);
     }
 
     /** See {@link PeerTransport#levelOf}. */
@@ -150,7 +160,7 @@ public final class PeerCalls {
 
     /** Whether a connection is up and the peer is not silent: what this node knows without the failure detector. */
     public boolean answering(NodeId peer) {
-        return transport.reachable(peer) && !health.silent(peer);
+        return connected(peer) && !health.silent(peer);
     }
 
     /** Whether an operation should ask one peer before the other, because that is much slower, or would need a message of its own. */
@@ -255,7 +265,7 @@ public final class PeerCalls {
     }
 
     private void ping(NodeId peer) {
-        if (!transport.reachable(peer)) {
+        if (!connected(peer)) {
             return;
         }
         PeerHealth.Health known = health.peer(peer);
@@ -280,6 +290,10 @@ public final class PeerCalls {
     public void call(NodeId peer, PeerRequest request, Duration timeout, boolean deferred, Waiter waiter) {
         if (pending.size() >= MAX_PENDING) {
             overflows.increment();
+            waiter.failed(CallFailure.NOT_SENT);
+            return;
+        }
+        if (isVacant.test(peer)) {
             waiter.failed(CallFailure.NOT_SENT);
             return;
         }

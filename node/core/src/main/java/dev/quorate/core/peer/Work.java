@@ -3,7 +3,7 @@ package dev.quorate.core.peer;
 import dev.quorate.core.model.Check;
 
 /**
- * What a member announces for autoscaling. Rates are units of work a second, as {@code WorkMeter} counts them.
+ * What a member announces for autoscaling and for the replacement of other members. Rates are units of work a second, as {@code WorkMeter} counts them.
  *
  * @param demand the mean of the last minute
  * @param low the least demand within the setting join-after; 0 if the member has not run for that long
@@ -23,7 +23,19 @@ public record Work(
         int latePercent,
         int busiestSlot,
         int busiestPercent,
-        boolean hintsWait) {
+        boolean hintsWait,
+        Condition condition) {
+    /** What the leading voter must know of a member before it gives up another one. The order is that of the encoding, and a node has the last of its shards. */
+    public enum Condition {
+        /** The level of the ring does not allow to tell. */
+        UNKNOWN,
+        SOUND,
+        /** Its disk is 70 % full, and keys wait for their collection. */
+        FILLING,
+        /** It may lack writes that it has acknowledged. */
+        RECOVERING
+    }
+
     public static final long NO_PEAK = -1;
 
     /** Limit for each number, so that sums over all members cannot overflow, and times can be written. */
@@ -38,6 +50,25 @@ public record Work(
         for (int percent : new int[] {latePercent, busiestPercent}) {
             Check.argument(percent >= 0 && percent <= 100, "%d is no percentage", percent);
         }
+    }
+
+    /** Without a condition. */
+    public Work(
+            long demand,
+            long low,
+            long peak,
+            long steadySinceSeconds,
+            long usedMiB,
+            long diskMiB,
+            int latePercent,
+            int busiestSlot,
+            int busiestPercent,
+            boolean hintsWait) {
+        this(demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, busiestSlot, busiestPercent, hintsWait, Condition.UNKNOWN);
+    }
+
+    public Work with(Condition now) {
+        return new Work(demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, busiestSlot, busiestPercent, hintsWait, now);
     }
 
     public boolean hasPeak() {

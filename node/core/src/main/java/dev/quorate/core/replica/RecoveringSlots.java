@@ -390,7 +390,7 @@ public final class RecoveringSlots {
         int survivors = 0;
         int know = 0;
         for (NodeId owner : node.table().owners(slot)) {
-            if (!owner.equals(node.self()) && !isTakenOver(slot, owner)) {
+            if (isOtherDisk(owner) && !isTakenOver(slot, owner)) {
                 survivors++;
                 know += knows(owner, since) ? 1 : 0;
             }
@@ -461,7 +461,7 @@ public final class RecoveringSlots {
         SortedSet<NodeId> complete = exchangedWith(slot);
         complete.add(peer);
         for (NodeId owner : node.table().owners(slot)) {
-            if (!owner.equals(node.self()) && !complete.contains(owner)) {
+            if (isOtherDisk(owner) && !complete.contains(owner)) {
                 return;
             }
         }
@@ -474,6 +474,11 @@ public final class RecoveringSlots {
             takenOver.increment();
         }
         storeUnlessBusy();
+    }
+
+    /** A vacant owner has nothing to give. */
+    private boolean isOtherDisk(NodeId owner) {
+        return !owner.equals(node.self()) && !node.ring().state().isVacant(owner);
     }
 
     private int lackingRanges() {

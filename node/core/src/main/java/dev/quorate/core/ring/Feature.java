@@ -52,7 +52,9 @@ public enum Feature {
     /** Buckets can have a separator, and their keys can be queried in order. */
     GROUPS(8),
     /** The items of a set name the call that added them, and a repetition voids those of its earlier attempts. */
-    REPETITION_MARKS(9);
+    REPETITION_MARKS(9),
+    /** The cluster replaces members that stay down, members can be vacant, and nodes announce whether they recover or fill up. */
+    VACANCIES(9);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;

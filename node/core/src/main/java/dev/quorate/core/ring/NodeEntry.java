@@ -19,6 +19,18 @@ public record NodeEntry(
         String peerAddress,
         String adminAddress,
         NodeStatus status) {
+    /** The uuid of a vacant member. No node has it, so every disk is refused in that place. */
+    public static final String NO_DISK = "vacant";
+
+    /** Whether the cluster has given up its disk, and no other has taken that place yet. */
+    public boolean isVacant() {
+        return status.mayOwn() && uuid.equals(NO_DISK);
+    }
+
+    public NodeEntry withoutDisk() {
+        return new NodeEntry(placement, NO_DISK, clientAddress, peerAddress, adminAddress, status);
+    }
+
     public NodeId id() {
         return placement.id();
     }

@@ -1,5 +1,6 @@
 package dev.quorate.core.ring;
 
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
@@ -30,6 +31,7 @@ final class RingSections {
     private static final int CHANGE_FEEDS = 11;
     private static final int DROPPED_FIRST_VERSION = 12;
     private static final int SEPARATORS = 13;
+    private static final int REPLACEMENTS = 14;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -100,6 +102,10 @@ final class RingSections {
             out.varint(SEPARATORS);
             out.sized(separators);
         }
+        if (!state.replacements().equals(base == null ? Replacements.NONE : base.replacements())) {
+            out.varint(REPLACEMENTS);
+            out.sized(replacements(state.replacements()));
+        }
     }
 
     /** Reads to the end of the input. */
@@ -107,7 +113,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, SEPARATORS, "section");
+            tag = in.intBetween(tag + 1, REPLACEMENTS, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -126,6 +132,7 @@ final class RingSections {
                     edit.buckets(edit.buckets.withDroppedFirstVersion(
                             section.between(1, Bucket.MAX_FIRST_VERSION, "first version of a dropped bucket")));
                 case SEPARATORS -> edit.buckets(SeparatorCodec.decode(section, edit.buckets));
+                case REPLACEMENTS -> edit.replacements(replacements(section));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();
@@ -150,7 +157,24 @@ final class RingSections {
                 edit.security,
                 edit.scaling,
                 edit.stagedReplicas,
-                edit.growth);
+                edit.growth,
+                edit.replacements);
+    }
+
+    private static Bytes replacements(Replacements replacements) {
+        ByteWriter out = new ByteWriter(16);
+        out.varint(replacements.diskChanges());
+        replacements.awaited().forEach(node -> out.varint(node.number()));
+        return out.bytes();
+    }
+
+    private static Replacements replacements(ByteReader in) {
+        int diskChanges = in.intBetween(0, Integer.MAX_VALUE / 2, "changes of disks");
+        List<NodeId> awaited = new ArrayList<>();
+        while (in.left() > 0) {
+            awaited.add(new NodeId(in.intBetween(1, Integer.MAX_VALUE, "awaited node")));
+        }
+        return new Replacements(diskChanges, awaited);
     }
 
     private static Bytes scaling(ScalingSettings settings) {
@@ -163,6 +187,9 @@ final class RingSections {
         out.varint(settings.leaveAfter().toSeconds());
         out.varint(settings.reservedNodes());
         out.varint(settings.reservedUntilSeconds());
+        if (settings.replaces()) {
+            out.varint(settings.replaceAfter().toSeconds());
+        }
         return out.bytes();
     }
 
@@ -175,7 +202,8 @@ final class RingSections {
                 Duration.ofSeconds(number(in)),
                 Duration.ofSeconds(number(in)),
                 number(in),
-                in.varint());
+                in.varint(),
+                Duration.ofSeconds(in.left() == 0 ? 0 : in.between(1, Integer.MAX_VALUE, "replace-after")));
     }
 
     /** Constants of enums are stored as their ordinals. */

@@ -42,6 +42,8 @@ public final class RingState {
     private final ScalingSettings scaling;
     private final StagedReplicas stagedReplicas;
     private final Growth growth;
+    private final Replacements replacements;
+    private final List<NodeId> vacant;
     // By slot: the first of its unfinished moves, which is the only one that may run.
     private final SortedMap<Integer, Move> firstMoves = new TreeMap<>();
     private final SortedMap<Integer, List<Move>> movesBySlot = new TreeMap<>();
@@ -113,6 +115,16 @@ public final class RingState {
         this.stagedReplicas = edit.stagedReplicas.withoutDropped(buckets);
         this.growth = edit.growth;
         checkGrowth();
+        this.replacements = edit.replacements;
+        this.vacant = nodes.values().stream()
+                .filter(NodeEntry::isVacant)
+                .map(NodeEntry::id)
+                .toList();
+        Check.argument(
+                allows(Feature.VACANCIES)
+                        || (vacant.isEmpty() && !scaling.replaces() && replacements.equals(Replacements.NONE)),
+                "a ring of level %d replaces its members",
+                level);
         Check.argument(rowEpochs.length == table.slots(), "%d row epochs, %s", rowEpochs.length, table);
         Check.argument(!voters.isEmpty(), "the ring has no voters");
         for (Move move : moves) {
@@ -193,6 +205,13 @@ public final class RingState {
         return new RingEdit(this);
     }
 
+    /** Goes on with a change that is not committed yet: {@link RingEdit#build} has the version of this state. */
+    public RingEdit amend() {
+        RingEdit edit = edit();
+        edit.version = version;
+        return edit;
+    }
+
     public RingVersion version() {
         return version;
     }
@@ -239,10 +258,11 @@ public final class RingState {
         return status != null && !status.isActive();
     }
 
-    /** A number that grows whenever a node stops being JOINING, and never falls. */
+    /** A number that never falls, and grows whenever a node stops being JOINING, becomes vacant, or gets a disk after that (rules.md G9). */
     public int admitted() {
         int ever = allows(Feature.SCALING) ? nextNodeNumber - 1 : nodes.size();
         return ever
+                + replacements.diskChanges()
                 - (int) nodes.values().stream()
                         .filter(entry -> entry.status() == NodeStatus.JOINING)
                         .count();
@@ -256,7 +276,7 @@ public final class RingState {
     /** The entry of the node whose data directory has this uuid. */
     public @Nullable NodeEntry withDisk(String uuid) {
         for (NodeEntry entry : nodes.values()) {
-            if (!uuid.isEmpty() && entry.uuid().equals(uuid)) {
+            if (!uuid.isEmpty() && !uuid.equals(NodeEntry.NO_DISK) && entry.uuid().equals(uuid)) {
                 return entry;
             }
         }
@@ -303,7 +323,20 @@ public final class RingState {
 
     /** The members that may own slots and have a disk, by number. Any of them may hold a record or a hint of any key. */
     public List<NodeId> withDisks() {
-        return table.members().stream().map(Member::id).toList();
+        return table.members().stream().map(Member::id).filter(id -> !isVacant(id)).toList();
+    }
+
+    /** The members whose disks were given up. They keep their places in the rows, but answer and acknowledge nothing. */
+    public List<NodeId> vacant() {
+        return vacant;
+    }
+
+    public boolean isVacant(NodeId id) {
+        return !vacant.isEmpty() && vacant.contains(id);
+    }
+
+    public Replacements replacements() {
+        return replacements;
     }
 
     public int nextNodeNumber() {
@@ -478,6 +511,7 @@ public final class RingState {
                 && scaling.equals(state.scaling)
                 && stagedReplicas.equals(state.stagedReplicas)
                 && growth.equals(state.growth)
+                && replacements.equals(state.replacements)
                 && linksEver.equals(state.linksEver)
                 && table.equals(state.table)
                 && Arrays.equals(rowEpochs, state.rowEpochs)

@@ -10,6 +10,7 @@ import java.time.Duration;
  * @param capacity units of work a second that a node of weight 1 can do; 0 if unknown
  * @param targetPercent of its capacity that a node should use
  * @param reservedNodes a higher minimum until {@code reservedUntilSeconds}, in Unix time; 0 for none
+ * @param replaceAfter for how long a member may be down before the cluster gives it up, also without autoscaling; zero for ever
  */
 public record ScalingSettings(
         int least,
@@ -19,7 +20,8 @@ public record ScalingSettings(
         Duration joinAfter,
         Duration leaveAfter,
         int reservedNodes,
-        long reservedUntilSeconds) {
+        long reservedUntilSeconds,
+        Duration replaceAfter) {
     /** Nodes keep their history for this long. */
     public static final Duration LONGEST_WAIT = Duration.ofDays(7);
 
@@ -33,6 +35,22 @@ public record ScalingSettings(
 
     public static final ScalingSettings DEFAULTS =
             new ScalingSettings(3, 0, 0, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0);
+
+    /** Of a cluster that is founded at a level that allows it. It outlasts a reboot or the repair of a network. */
+    public static final Duration REPLACE_AFTER_OF_NEW_CLUSTERS = Duration.ofHours(2);
+
+    /** Settings with which no member is replaced. */
+    public ScalingSettings(
+            int least,
+            int most,
+            long capacity,
+            int targetPercent,
+            Duration joinAfter,
+            Duration leaveAfter,
+            int reservedNodes,
+            long reservedUntilSeconds) {
+        this(least, most, capacity, targetPercent, joinAfter, leaveAfter, reservedNodes, reservedUntilSeconds, Duration.ZERO);
+    }
 
     public ScalingSettings {
         Check.argument(least >= 1 && least <= MAX_NODES, "least must be 1 to %d, not %d", MAX_NODES, least);
@@ -48,6 +66,9 @@ public record ScalingSettings(
                 targetPercent >= 10 && targetPercent <= 90, "target must be 0.1 to 0.9, not %s", targetPercent / 100.0);
         checkWait("join-after", joinAfter);
         checkWait("leave-after", leaveAfter);
+        if (!replaceAfter.isZero()) {
+            checkWait("replace-after, unless it is 0,", replaceAfter);
+        }
         Check.argument(
                 reservedNodes >= 0 && reservedNodes <= MAX_NODES,
                 "at-least must be 0 to %d, not %d",
@@ -67,6 +88,16 @@ public record ScalingSettings(
                 name,
                 LONGEST_WAIT.toDays(),
                 wait.getNano() == 0 ? String.valueOf(wait.getSeconds()) : wait.getSeconds() + wait.getNano() / 1e9);
+    }
+
+    public ScalingSettings withReplaceAfter(Duration time) {
+        return new ScalingSettings(
+                least, most, capacity, targetPercent, joinAfter, leaveAfter, reservedNodes, reservedUntilSeconds, time);
+    }
+
+    /** Whether the cluster gives up members by itself, and nodes whose disks were given up join again by themselves. */
+    public boolean replaces() {
+        return !replaceAfter.isZero();
     }
 
     public boolean isOn() {

@@ -95,6 +95,10 @@ final class Explanation {
         int difference = (held ? decision.unhindered() : decision.wanted()) - nodes;
         String when = held ? " as soon as possible" : " now";
         String wait = Words.duration(settings.joinAfter());
+        if (difference > 0 && !decision.succeeded().isEmpty()) {
+            return Words.nodes(difference) + " should join" + when + ", because " + Words.names(decision.succeeded())
+                    + " stays down, and the other nodes cannot take its place.";
+        }
         if (difference > 0) {
             boolean bySetting = decision.unhindered() <= Math.max(settings.least(), decision.reserved());
             return Words.nodes(difference) + " should join" + when + ", because "

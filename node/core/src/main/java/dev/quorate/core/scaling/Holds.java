@@ -25,10 +25,11 @@ final class Holds {
         this.members = members;
     }
 
-    static List<Hold> of(RingState ring, List<ScalingMember> members) {
+    /** @param lost members that are down, and are not waited for any longer */
+    static List<Hold> of(RingState ring, List<ScalingMember> members, List<NodeId> lost) {
         Holds holds = new Holds(ring, members);
         holds.byOperators();
-        holds.byFailures();
+        holds.byFailures(lost);
         return holds.found;
     }
 
@@ -61,7 +62,7 @@ final class Holds {
         }
     }
 
-    private void byFailures() {
+    private void byFailures(List<NodeId> lost) {
         List<NodeId> down = ids(ScalingMember::isDown);
         if (lacksMajority(ring.voters(), down) || lacksMajority(ring.newVoters(), down)) {
             add(
@@ -78,6 +79,7 @@ final class Holds {
             // night's nodes.
             Duration wait = ring.scaling().downWait();
             boolean lately = members.stream()
+                    .filter(member -> !lost.contains(member.id()))
                     .map(ScalingMember::downFor)
                     .anyMatch(downFor -> downFor != null && downFor.compareTo(wait) < 0);
             add(

@@ -60,6 +60,11 @@ final class RackTotals {
                 .toList();
     }
 
+    /** Adds a node to the rack of that member. */
+    void growBeside(ScalingMember member) {
+        racks.stream().filter(rack -> rack.members.contains(member)).forEach(rack -> rack.wanted++);
+    }
+
     void growTo(int nodes) {
         for (int missing = nodes - wanted(); missing > 0; missing--) {
             racks.stream().min(bySize()).orElseThrow().wanted++;

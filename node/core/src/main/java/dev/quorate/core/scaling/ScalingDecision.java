@@ -1,5 +1,6 @@
 package dev.quorate.core.scaling;
 
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ScalingSettings;
@@ -28,19 +29,34 @@ public final class ScalingDecision {
     private final Demand demand;
     private final List<Hold> holds;
     private final RackTotals racks;
+    // At most one, since a cluster replaces one member at a time.
+    private final List<ScalingMember> succeeded;
     private final int unhindered;
 
-    /** @param members all that may own slots */
+    /** For a cluster in which no member is overdue. */
     public ScalingDecision(RingState ring, List<ScalingMember> members, long unixSeconds) {
+        this(ring, members, List.of(), unixSeconds);
+    }
+
+    /**
+     * @param members all that may own slots
+     * @param lost overdue members whose places the others cannot take. Each still counts as a node, and one more is wanted in its rack (rules.md S6)
+     */
+    public ScalingDecision(RingState ring, List<ScalingMember> members, List<NodeId> lost, long unixSeconds) {
         this.ring = ring;
         this.settings = ring.scaling();
         this.nowSeconds = unixSeconds;
         this.staying = members.stream().filter(ScalingMember::stays).toList();
         this.demand = new Demand(ring, members);
-        this.holds = new ArrayList<>(Holds.of(ring, members));
+        this.holds = new ArrayList<>(Holds.of(ring, members, lost));
+        this.succeeded = members.stream()
+                .filter(member -> member.stays() && lost.contains(member.id()))
+                .limit(settings.isOn() && nodes() <= settings.most() ? 1 : 0)
+                .toList();
         this.racks = new RackTotals(staying, ring.table().width());
-        this.unhindered = settings.isOn() && !staying.isEmpty() ? size() : nodes();
+        this.unhindered = settings.isOn() && !staying.isEmpty() ? Math.max(size(), succeeded.isEmpty() ? 0 : nodes() + 1) : nodes();
         if (unhindered > nodes() && holds.stream().noneMatch(Hold::holdsJoins)) {
+            succeeded.forEach(racks::growBeside);
             racks.growTo(unhindered);
         } else if (unhindered < nodes() && holds.isEmpty()) {
             Hold stop = racks.shrinkTo(unhindered);
@@ -102,6 +118,11 @@ public final class ScalingDecision {
     /** The size without the holds. */
     int unhindered() {
         return unhindered;
+    }
+
+    /** The overdue members for which a further node is wanted. */
+    List<NodeId> succeeded() {
+        return succeeded.stream().map(ScalingMember::id).toList();
     }
 
     RingState ring() {

@@ -124,7 +124,11 @@ public interface Storage {
      * @param usedBytes of live data, without the records that a merge will drop
      * @param limitBytes the most that {@code usedBytes} can become before puts are refused; 0 if unknown
      */
-    record Space(long usedBytes, long limitBytes) {}
+    record Space(long usedBytes, long limitBytes) {
+        public boolean isUsedBy(int percent) {
+            return limitBytes > 0 && usedBytes >= limitBytes / 100 * percent;
+        }
+    }
 
     /** A sweep or purge has removed records of that many bytes from this part of {@link Table#DATA}, so their space may be worth returning now. */
     default void removed(KeyRange hashes, long bytes) {}

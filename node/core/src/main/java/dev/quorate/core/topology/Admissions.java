@@ -2,7 +2,6 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -13,6 +12,7 @@ import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class Admissions {
                 return again(ring, known, newcomer);
             }
             NodeEntry former = ring.allows(Feature.DISKS) ? at(ring, newcomer.peerAddress()) : null;
-            if (former == null || former.status().mayOwn() && hasSingleCopies(ring)) {
+            if (former == null || (former.status().mayOwn() && !former.isVacant() && hasSingleCopies(ring))) {
                 return add(ring, newcomer);
             }
             // A second machine that advertises the address of a member by mistake must not throw that member out.
@@ -42,7 +42,7 @@ final class Admissions {
             }
             NodeId other = otherOwnerThatIsDown(ring, former.id(), isDown);
             return other == null
-                    ? replaceDisk(ring, former, newcomer)
+                    ? new Step.To(replaceDisk(ring, newcomer.entry(former.placement(), former.status())))
                     : inUse(former, other + " shares slots with it and is DOWN too");
         };
     }
@@ -58,7 +58,7 @@ final class Admissions {
     private static @Nullable NodeId otherOwnerThatIsDown(RingState ring, NodeId lost, Predicate<NodeId> isDown) {
         List<NodeId> down = ring.active().stream()
                 .map(NodeEntry::id)
-                .filter(id -> !id.equals(lost) && isDown.test(id))
+                .filter(id -> !id.equals(lost) && !ring.isVacant(id) && isDown.test(id))
                 .toList();
         for (int slot = 0; slot < ring.table().slots(); slot++) {
             for (NodeId other : down) {
@@ -103,21 +103,30 @@ final class Admissions {
                 : new Step.To(ring.edit().node(renewed).build());
     }
 
+    /** Gives up the member's disk. The member keeps its id and its rows for the next one. */
+    static RingState vacate(RingState ring, NodeId member) {
+        return replaceDisk(ring, Objects.requireNonNull(ring.node(member)).withoutDisk());
+    }
+
     /** The former process may still run. Nothing that it has acknowledged or received counts under the new ring (rules.md F5). */
-    private static Step replaceDisk(RingState ring, NodeEntry former, Newcomer newcomer) {
-        Member placement = former.placement();
-        RingEdit edit = ring.edit().node(newcomer.entry(placement, former.status()));
+    private static RingState replaceDisk(RingState ring, NodeEntry entry) {
+        NodeId id = entry.id();
+        RingEdit edit = ring.edit().node(entry);
+        if (entry.isVacant() || ring.isVacant(id)) {
+            // A disk that comes and goes between the two questions of a collection has not been asked (rules.md G9).
+            edit.replacements(ring.replacements().withDiskChange());
+        }
         for (int slot = 0; slot < ring.table().slots(); slot++) {
-            int position = ring.table().owners(slot).indexOf(former.id());
+            int position = ring.table().owners(slot).indexOf(id);
             if (position >= 0) {
-                edit.setOwner(slot, position, former.id());
+                edit.setOwner(slot, position, id);
             }
         }
         for (Move move : ring.currentMoves().values()) {
-            if (move.to().equals(former.id())) {
+            if (move.to().equals(id)) {
                 edit.again(move);
             }
         }
-        return new Step.To(edit.build());
+        return edit.build();
     }
 }

@@ -170,7 +170,8 @@ final class Changes {
             List<NodeId> older = new ArrayList<>();
             for (NodeEntry member : ring.active()) {
                 int level = levels.applyAsInt(member.id());
-                if (level < Feature.LATEST_LEVEL) {
+                // The next disk of a vacant member is admitted only with a release that supports the level.
+                if (level < Feature.LATEST_LEVEL && !member.isVacant()) {
                     (level == 0 ? unreachable : older).add(member.id());
                 }
             }
@@ -202,6 +203,9 @@ final class Changes {
             } catch (IllegalArgumentException invalid) {
                 return new Step.Not(
                         Rejection.of(Reason.SETTINGS_REFUSED).with("because", String.valueOf(invalid.getMessage())));
+            }
+            if (changed.replaces() && !ring.allows(Feature.VACANCIES)) {
+                return new Step.Not(Rejection.levelTooLow("The setting replace-after", Feature.VACANCIES, ring));
             }
             return changed.equals(ring.scaling())
                     ? Step.Done.INSTANCE

@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Raises the floor of the ring, while this node is the leading voter: when a collection waits for that, and once in a while anyway. The new floor is
- * the lowest ring that all members had announced some time ago, so no request that is under way falls below it. It stays while the ring is paused, so that
+ * the lowest ring that all members with disks had announced some time ago, so no request that is under way falls below it. It stays while the ring is paused, so that
  * a backup can copy one disk after the other. Confined to the event loop.
  */
 final class FloorKeeper {
@@ -40,8 +40,8 @@ final class FloorKeeper {
         context.timers().after(config.floorTick(), this::tick);
         RingState ring = context.ring().state();
         if (candidate <= ring.floor()) {
-            candidate = ring.table().members().stream()
-                    .mapToLong(member -> announcedRing.applyAsLong(member.id()))
+            candidate = ring.withDisks().stream()
+                    .mapToLong(announcedRing)
                     .reduce(ring.version().packed(), Math::min);
             candidateSinceNanos = context.clock().nanos();
             return;

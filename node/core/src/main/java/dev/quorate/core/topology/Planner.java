@@ -43,7 +43,7 @@ final class Planner {
         this.configured = List.copyOf(configured);
     }
 
-    private List<Bucket> buckets(RingState ring) {
+    List<Bucket> buckets(RingState ring) {
         return ring.buckets().or(configured).buckets();
     }
 
@@ -57,6 +57,14 @@ final class Planner {
             return new PlanOutcome.Planned(new Account(drafted.draft(), slotBytes, bytesPerSecond).plan());
         }
         return new PlanOutcome.NoPlan(((PlanDraft.Drafting.Impossible) result).rejection());
+    }
+
+    /** Commits the plan that the scope leads to, which no operator has seen. */
+    Step commit(RingState ring, PlanScope scope) {
+        PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
+        return result instanceof PlanDraft.Drafting.Drafted drafted
+                ? commit(drafted.draft().id(), scope).on(ring)
+                : new Step.Not(((PlanDraft.Drafting.Impossible) result).rejection());
     }
 
     Change commit(long planId, PlanScope scope) {

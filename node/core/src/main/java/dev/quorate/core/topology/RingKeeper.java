@@ -157,6 +157,13 @@ final class RingKeeper {
 
     /** With the later ring, the disk would look up to date to every peer, also after a restart. A removed node needs that ring to learn of its removal. */
     private boolean mayStore(RingState committed) {
+        if (committed.isVacant(self)) {
+            // The disk keeps a ring that the floor will pass, so it stays refused when another disk has its place (rules.md V6).
+            if (disk == Disk.EMPTY || disk == Disk.WITH_RECORDS) {
+                becomeOldCopy(committed.version());
+            }
+            return false;
+        }
         // A disk with records and a ring below the floor is a copy that may hold collected values (rules.md G10).
         if (disk == Disk.EMPTY || !committed.isActive(self) || version().packed() >= committed.floor()) {
             return true;

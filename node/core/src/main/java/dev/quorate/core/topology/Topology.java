@@ -127,6 +127,11 @@ public final class Topology {
                 .once(Feature.FLOOR, new FloorKeeper(context, config, announcedRing, housekeeper, proposer)::tick);
     }
 
+    /** The part of this node that gives up members which stay down. Call it once. */
+    public ReplacementKeeper replacements(ReplacementKeeper.Members members) {
+        return new ReplacementKeeper(context, members, housekeeper, proposer, planner);
+    }
+
     /** Tells which rings the members have announced. A growth finishes only when its old owners have switched their reads. */
     public void watchRings(ToLongFunction<NodeId> announcedRing) {
         housekeeper.watchRings(announcedRing);
@@ -214,7 +219,7 @@ public final class Topology {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
         } else if (request instanceof PeerRequest.FetchRing fetch) {
             answer.accept(new PeerReply.RingFetched(keeper.updateSince(fetch.since())));
-        } else if (keeper.state().isGone(from)) {
+        } else if (keeper.state().isGone(from) || keeper.state().isVacant(from)) {
             // The peer may still take itself for a voter.
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
         } else if (request instanceof PeerRequest.TellRing latest) {

@@ -73,6 +73,9 @@ final class ClusterWitness implements ClusterObserver {
         this.levels = new LevelWitness(cluster, findings);
         this.links = new LinkWitness(cluster, findings);
         this.order = new OrderWitness(cluster, findings);
+        if (cluster.ring().latest().scaling().replaces()) {
+            cluster.ring().onChange(ring -> VacancyWitness.check(ring, findings));
+        }
     }
 
     Findings findings() {

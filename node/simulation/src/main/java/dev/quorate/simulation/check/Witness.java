@@ -301,7 +301,7 @@ final class Witness {
     }
 
     /**
-     * Whether the owner lost the slot, is unreachable for a leaving node, or has been so for longer than hints are kept by the cluster's time. Its hints then
+     * Whether the owner lost the slot, is vacant, is unreachable for a leaving node, or has been so for longer than hints are kept by the cluster's time. Its hints then
      * belong to this node, or to the present owners (rules.md A8).
      */
     private boolean isReroutedFrom(
@@ -314,7 +314,7 @@ final class Witness {
                 process.clusterMillis() - NodeSettings.HINT_WINDOW.toMillis() + HybridClock.MAX_AHEAD_MILLIS);
         boolean outdated =
                 before.hints().stream().anyMatch(hint -> hint.owner().equals(owner) && hint.sinceHybridTime() < oldest);
-        return (!row.contains(owner) || leaves || outdated) && after != null && (member || forOthers);
+        return (!row.contains(owner) || leaves || outdated || process.ring(ring.latest()).isVacant(owner)) && after != null && (member || forOthers);
     }
 
     /**

@@ -74,7 +74,8 @@ public final class FeedPlans {
                 TUNING.floorInterval(),
                 TUNING.antiEntropyInterval(),
                 small ? random.between(300, 2000) : 0,
-                null);
+                null,
+                Duration.ZERO);
         return withFeeds(withFaults(tuning), FeedSchedule.AWAKE, small ? RETENTION_SECONDS : 4);
     }
 

@@ -86,7 +86,7 @@ public final class TypePlans {
                 new Tuning(
                         tuning.links(),
                         tuning.floorInterval(),
-                        Objects.requireNonNullElse(tuning.antiEntropyInterval(), Duration.ofSeconds(2))),
+                        Objects.requireNonNullElse(tuning.antiEntropyInterval(), Duration.ofSeconds(2))).replacingAfter(tuning.replaceAfter()),
                 cluster.mostLoops(),
                 cluster.faults(),
                 cluster.changes(),

@@ -130,6 +130,10 @@ public record Fault(
         /** A hypervisor stops a machine with both its clocks, which then continue where they stopped (clocks.md Z6). */
         MACHINE_PAUSE,
         /** A disk is copied. When the fault ends, its machine starts on the copy, and nobody tells the node (rules.md A25). */
-        SNAPSHOT
+        SNAPSHOT,
+        /** A machine is dead, cut off or suspended, perhaps until the moment in which the cluster gives it up. */
+        ABSENCE,
+        /** All machines report that their disks are 80 % full, although they take all writes. */
+        CROWDED_DISKS
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Begins and ends the faults of the plan. {@link NetworkFaults}, {@link LimpingFaults} and {@link ClockFaults} do it for their kinds. */
+/** Begins and ends the faults of the plan. {@link NetworkFaults}, {@link LimpingFaults}, {@link ClockFaults} and {@link Absences} do it for their kinds. */
 final class Faults {
     /** The duration from which an outage counts as long. */
     static final long LONG_NANOS = 60_000_000_000L;
@@ -63,6 +63,7 @@ final class Faults {
     private final LimpingFaults limpingFaults;
     private final ClockFaults clockFaults;
     private final NewDisks newDisks;
+    private final Absences absences;
     // By machine: the version of the ring in the copy that it was to recover from.
     private final Map<Integer, Long> ringsOfCopies = new TreeMap<>();
     private final AgreedRing ring;
@@ -94,6 +95,7 @@ final class Faults {
         this.limpingFaults = new LimpingFaults(setup.nodes(), calendar, network);
         this.clockFaults = new ClockFaults(settings, calendar, room, ring, situations);
         this.newDisks = new NewDisks(calendar, room, ring, situations);
+        this.absences = new Absences(world, settings, calendar, room, network, ring, situations);
         this.ring = ring;
         this.redundantDisks = redundantDisks;
         this.lines = lines;
@@ -185,6 +187,11 @@ final class Faults {
                 redundantDisks.emptyFor(machine, ring.latest()).ifPresent(disk -> startOn(machine, disk, fault));
             case OLD_COPY -> restoreOldCopy(machine, fault);
             case RECOVERED_COPY, SNAPSHOT -> recoverCopy(machine, fault);
+            case ABSENCE -> absences.begin(machine, fault);
+            case CROWDED_DISKS -> {
+                room.crowdDisks(true);
+                calendar.later(fault, () -> room.crowdDisks(false));
+            }
             case SLOW_SYNCS -> limpingFaults.slowSyncs(machine, new Limp(fault));
             case STALLED_DISK -> limpingFaults.stallDisk(machine, new Limp(fault));
             case SHORT_PAUSES -> limpingFaults.pauseOften(machine, new Limp(fault));
@@ -249,7 +256,7 @@ final class Faults {
             situations.happened(Situation.AWAY_FOR_A_MINUTE);
         }
         calendar.later(fault, () -> {
-            if (machine.process() == null && !machine.isLost()) {
+            if (machine.process() == null && !machine.isLost() && !absences.awaitsAdmission(machine)) {
                 room.start(machine, nextBoot);
             }
         });
@@ -386,7 +393,7 @@ final class Faults {
                 machine, disk, empty || disk.isDeclaredOldCopy() || disk.isSnapshot() ? consultedWhenEmpty : 0);
         if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault, setup.w())) {
             room.end(machine, 1, fault.pick() % 5 == 0);
-            calendar.later(fault, () -> newDisks.join(machine, fault));
+            calendar.later(fault, () -> newDisks.join(machine, "disk-" + fault.number(), fault.number()));
         } else {
             crash(machine, fault, 1, machine.freshBoot());
         }
@@ -539,6 +546,7 @@ final class Faults {
         calendar.heal();
         network.heal();
         clockFaults.heal();
+        room.crowdDisks(false);
         for (Victim victim : victims) {
             victim.awaitsUnsynced = null;
             victim.awaitsAcknowledgement = null;
@@ -550,7 +558,9 @@ final class Faults {
             if (!ring.isActive(machine.number())) {
                 room.retire(machine);
             } else if (process == null) {
-                room.start(machine);
+                if (!absences.awaitsAdmission(machine)) {
+                    room.start(machine);
+                }
             } else if (victim.draining == process) {
                 room.stop(process);
                 network.disconnect(process, false);

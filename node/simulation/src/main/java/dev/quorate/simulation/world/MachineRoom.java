@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.membership.Electorate;
@@ -32,6 +33,7 @@ public final class MachineRoom {
 
     private static final double RUNS_WITH_MOVES = 0.3;
     private static final double MOVES = 0.4;
+    private static final Storage.Space CROWDED = new Storage.Space(80L << 30, 100L << 30);
 
     /** A server tries to connect to all peers before it asks them about its disk. */
     private static final Duration CONNECTING = Duration.ofMillis(200);
@@ -51,6 +53,7 @@ public final class MachineRoom {
     private @Nullable SimRandom moves;
 
     private boolean addressesStay;
+    private boolean disksAreCrowded;
 
     private final List<SimMachine> machines = new ArrayList<>();
     private final List<CrashListener> crashListeners = new ArrayList<>();
@@ -129,6 +132,10 @@ public final class MachineRoom {
         addressesStay = true;
     }
 
+    void crowdDisks(boolean crowded) {
+        disksAreCrowded = crowded;
+    }
+
     /** Gives these machines, which run no process, new addresses, or those of each other. */
     void move(List<SimMachine> moved, boolean swap) {
         if (addressesStay) {
@@ -172,6 +179,7 @@ public final class MachineRoom {
         SimProcess process =
                 new SimProcess(machine.number(), subject.identity(machine.number()), boot, loop, storage, observer);
         machine.started(process);
+        storage.reportSpace(() -> disksAreCrowded ? CROWDED : SimStorage.UNKNOWN_SPACE);
         storage.onErased(keys -> observer.erased(process, keys));
         if (loops.size() > 1) {
             storage.flushByLoop();

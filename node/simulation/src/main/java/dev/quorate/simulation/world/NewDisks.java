@@ -37,10 +37,10 @@ final class NewDisks {
     }
 
     /** The machine runs no process, and has an empty disk. */
-    void join(SimMachine machine, Fault fault) {
+    void join(SimMachine machine, String uuid, int firstTurn) {
         String host = "m" + machine.number();
         Newcomer newcomer = new Newcomer(
-                "disk-" + fault.number(),
+                uuid,
                 1,
                 "dc",
                 "rack",
@@ -48,7 +48,7 @@ final class NewDisks {
                 host + ":1",
                 peerAddress(machine.number()),
                 host + ":3");
-        ask(machine, machine.disk(), newcomer, fault.number());
+        ask(machine, machine.disk(), newcomer, firstTurn);
     }
 
     private boolean waits(SimMachine machine, SimDisk disk) {

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
@@ -62,7 +63,7 @@ public final class NodeSettings {
         // Linked clusters share both secrets.
         this.hashSeed = bytes(world.random("hash seed", 0), 16);
         this.clusterKey = bytes(world.random("cluster key", 0), 32);
-        this.genesis = genesisRing(spec.has(Fault.Kind.WIPED_DISK));
+        this.genesis = genesisRing(spec.tuning().replaceAfter());
         Bucket first = new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
@@ -287,12 +288,16 @@ public final class NodeSettings {
     }
 
     /** Nodes that may join have been admitted already: the server, not core, is responsible for admission. */
-    private RingState genesisRing(boolean disksAreLost) {
+    private RingState genesisRing(Duration replaceAfter) {
+        boolean disksAreLost = spec.has(Fault.Kind.WIPED_DISK) || !replaceAfter.isZero();
         List<Member> joining = new ArrayList<>();
         for (int number = setup.founders() + 1; number <= setup.nodes(); number++) {
             joining.add(member(number));
         }
         return RingState.of(
-                table(), joining, deployment.level(), node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "");
+                table(), joining, deployment.level(), node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "")
+                .amend()
+                .scaling(ScalingSettings.DEFAULTS.withReplaceAfter(replaceAfter))
+                .build();
     }
 }

@@ -101,9 +101,9 @@ public final class SimCluster implements FaultyPaths.Host {
         return setup.nodes();
     }
 
-    /** False once any process knows that the node has left. */
+    /** False once any process knows that the node has left, or that the cluster has given up the disk in that machine. */
     public boolean hasMember(int machine) {
-        return ring.isActive(machine);
+        return Absences.isMember(room.machine(machine), ring.latest());
     }
 
     /** By the clock of that machine, with its skew but without an error. */

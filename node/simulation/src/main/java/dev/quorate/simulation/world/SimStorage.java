@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import java.util.function.Supplier;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.ShardEntries;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * synced batches always survive, and a later one never without the earlier ones of its loop.
  */
 public final class SimStorage implements Storage {
+    static final Space UNKNOWN_SPACE = new Space(0, 0);
+
     /** Observes every batch before it becomes visible. */
     public interface Watcher {
         /** Called before the batch changes {@link #stored}. */
@@ -68,6 +71,7 @@ public final class SimStorage implements Storage {
     private final SimWorld world;
     private final SimEventLoop loop;
     private final SimDisk disk;
+    private Supplier<Space> space = () -> UNKNOWN_SPACE;
     private final SimRandom random;
     private final Character character;
     private final int lane;
@@ -426,6 +430,16 @@ public final class SimStorage implements Storage {
             endSyncAfter(0, stalledGroup);
             stalledGroup = 0;
         }
+    }
+
+    /** What the node announces of its disk. It does not limit the writes. */
+    void reportSpace(Supplier<Space> reported) {
+        space = reported;
+    }
+
+    @Override
+    public Space space() {
+        return space.get();
     }
 
     /** With {@code true}, no further data fits on the disk from now on; with {@code false}, there is no limit. */

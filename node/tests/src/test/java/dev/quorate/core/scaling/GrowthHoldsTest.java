@@ -35,7 +35,7 @@ class GrowthHoldsTest {
     }
 
     private static Stream<String> holdsOfJoins(RingEdit edit) {
-        return Holds.of(edit.build(), List.of()).stream()
+        return Holds.of(edit.build(), List.of(), List.of()).stream()
                 .filter(Hold::holdsJoins)
                 .map(Hold::because);
     }

@@ -16,7 +16,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.ChangeCursor.LogPosition;
 import java.time.Duration;
@@ -104,7 +103,7 @@ final class ChangeRound {
         this.beganSeconds = local.nowSeconds();
         this.beganMillis = node.clock().wallMillis();
         this.lastStepNanos = deadlineNanos - node.timeUntil(deadlineNanos).toNanos() / 2;
-        this.members = node.table().members().stream().map(Member::id).toList();
+        this.members = node.ring().state().withDisks();
     }
 
     void begin() {

@@ -448,7 +448,8 @@ final class WriteFanOut {
             if (plannedFallback != null) {
                 return record;
             }
-            StoredRecord hinted = keeper.withHint(record, owner());
+            // An owner would drop a hint for a vacant member at once.
+            StoredRecord hinted = owns() && node.ring().state().isVacant(owner()) ? record : keeper.withHint(record, owner());
             hint = hinted.hintFor(owner()) == null ? HintState.TRIED : HintState.COMMITTING;
             if (hinted != record) {
                 keeper.kept();

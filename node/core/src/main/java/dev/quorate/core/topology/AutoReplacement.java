@@ -1,0 +1,211 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingEdit;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.topology.Change.Step;
+import dev.quorate.core.topology.LossChecks.Objection;
+import dev.quorate.core.topology.Outlook.Action;
+import dev.quorate.core.topology.Outlook.Remedy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses what the cluster does about a member that stays down, as a pure function of the ring and of gossip. A step that loses data is far worse than none,
+ * so in doubt the answer is to wait.
+ */
+final class AutoReplacement {
+    /** @param next the ring after the action; null if that is to wait */
+    record Choice(Remedy remedy, @Nullable RingState next) {}
+
+    /** @param lacks why the member cannot be replaced, as a clause; empty if {@code next} is the ring without it */
+    private record Attempt(@Nullable RingState next, String lacks) {}
+
+    private final RingState ring;
+    private final Function<NodeId, MemberHealth> health;
+    private final Planner planner;
+    private final Function<SortedMap<NodeId, StagedChange>, PlanScope> scopes;
+    private final LossChecks checks;
+
+    /** @param scopes gives the scope of a plan with further changes */
+    AutoReplacement(
+            RingState ring,
+            Function<NodeId, MemberHealth> health,
+            Planner planner,
+            Function<SortedMap<NodeId, StagedChange>, PlanScope> scopes) {
+        this.ring = ring;
+        this.health = health;
+        this.planner = planner;
+        this.scopes = scopes;
+        this.checks = new LossChecks(ring, planner.buckets(ring), health);
+    }
+
+    /** For a member that is down or vacant, once it is overdue. */
+    Choice about(NodeId member) {
+        Objection lasting = checks.ofRing(member);
+        if (lasting != null) {
+            return waiting(lasting, false);
+        }
+        Attempt alone = replace(withoutStagedJoins(), member);
+        boolean needsMachine = alone.next == null;
+        Objection passing = checks.ofMembers(member);
+        if (passing != null) {
+            return waiting(passing, needsMachine);
+        }
+        for (NodeId joiner : joiners()) {
+            if (!isReady(joiner)) {
+                return waiting(new Objection(joiner + " is about to join", "kvctl cluster status"), needsMachine);
+            }
+        }
+        Attempt attempt = ring.staged().isEmpty() ? alone : replace(ring, member);
+        if (attempt.next != null) {
+            Remedy remedy = new Remedy(Action.REPLACE, needsMachine, "", "kvctl cluster pause");
+            return new Choice(remedy, awaiting(member, attempt.next));
+        }
+        return withoutSuccessor(member, attempt.lacks);
+    }
+
+    /** A vacant member cannot restore a quorum by its return, so only a filling disk is worth that step (rules.md V5). */
+    private Choice withoutSuccessor(NodeId member, String lacks) {
+        String add = "kvctl autoscale status";
+        NodeId filling = ring.withDisks().stream()
+                .filter(id -> !id.equals(member) && health.apply(id).condition() == Work.Condition.FILLING)
+                .findFirst()
+                .orElse(null);
+        if (ring.isVacant(member) || filling == null) {
+            return waiting(new Objection(lacks + "; start its machine, or a new one", add), true);
+        }
+        Objection moving = checks.ofVacancy();
+        if (moving != null) {
+            return waiting(moving, true);
+        }
+        String reason = lacks + ", and the disk of " + filling + " fills while collection waits";
+        return new Choice(
+                new Remedy(Action.VACATE, true, reason, "kvctl cluster pause"), Admissions.vacate(ring, member));
+    }
+
+    private static Choice waiting(Objection objection, boolean needsMachine) {
+        return new Choice(new Remedy(Action.WAIT, needsMachine, objection.reason(), objection.next()), null);
+    }
+
+    /** Those that a plan would include. */
+    private List<NodeId> joiners() {
+        return ring.staged().keySet().stream()
+                .filter(id -> ring.statusOf(id) == NodeStatus.JOINING
+                        && !health.apply(id).isDown())
+                .toList();
+    }
+
+    /** It has run for some seconds, and has told the size of its disk. */
+    private boolean isReady(NodeId joiner) {
+        return health.apply(joiner).isAlive() && health.apply(joiner).work() != null;
+    }
+
+    private RingState withoutStagedJoins() {
+        RingEdit edit = ring.amend();
+        ring.staged().keySet().forEach(edit::unstage);
+        return edit.build();
+    }
+
+    private Attempt replace(RingState base, NodeId member) {
+        Step step = planner.commit(base, scopes.apply(new TreeMap<>(Map.of(member, new StagedChange.Replace(null, false)))));
+        if (step instanceof Step.To to) {
+            String domain = lostFaultDomain(member, to.next());
+            return domain.isEmpty() ? new Attempt(to.next(), "") : new Attempt(null, "it is the last node of " + domain);
+        }
+        Rejection why = ((Step.Not) step).rejection();
+        return new Attempt(
+                null,
+                why.reason().name().equals("NO_ROOM")
+                        ? "the other nodes have no room for its data"
+                        : why.details().getOrDefault("because", "the plan is refused as " + why.reason()));
+    }
+
+    /** The rack or datacenter that the replicas need, and would lose with the member; empty if there is none. Such a node mostly returns with its zone. */
+    private String lostFaultDomain(NodeId member, RingState next) {
+        Member place = ring.table().member(member);
+        if (countDomains(next, Member::datacenter) < countDomains(ring, Member::datacenter)) {
+            return "datacenter " + place.datacenter();
+        }
+        Function<Member, String> rack = each -> each.datacenter() + '\0' + each.rack();
+        return countDomains(next, rack) < countDomains(ring, rack) ? "rack " + place.rack() : "";
+    }
+
+    private static long countDomains(RingState ring, Function<Member, String> label) {
+        return ring.active().stream()
+                .filter(entry -> entry.status() == NodeStatus.NORMAL)
+                .map(entry -> label.apply(entry.placement()))
+                .distinct()
+                .limit(ring.table().width())
+                .count();
+    }
+
+    /** Without a controller, each long outage would shrink the cluster for good, unless a new machine has taken the place. */
+    private RingState awaiting(NodeId member, RingState next) {
+        boolean shrinks = ring.statusOf(member) == NodeStatus.NORMAL
+                && joiners().stream().allMatch(this::hasReturned);
+        return shrinks && !ring.scaling().isOn()
+                ? next.amend().replacements(next.replacements().awaiting(member)).build()
+                : next;
+    }
+
+    /** The next step for the machines that the cluster has replaced, and that are back; null if none is due. */
+    @Nullable
+    RingState readmission() {
+        List<NodeId> awaited = new ArrayList<>(ring.replacements().awaited());
+        if (awaited.removeIf(removed -> ring.table().members().stream().anyMatch(member -> follows(member.id(), removed)))) {
+            return ring.edit().replacements(ring.replacements().withAwaited(awaited)).build();
+        }
+        boolean due = !joiners().isEmpty()
+                && joiners().stream().allMatch(joiner -> hasReturned(joiner) && isReady(joiner))
+                && !ring.scaling().isOn()
+                && ring.moves().isEmpty()
+                && checks.ofOperators() == null;
+        return due && planner.commit(ring, scopes.apply(new TreeMap<>())) instanceof Step.To to ? to.next() : null;
+    }
+
+    private boolean hasReturned(NodeId joiner) {
+        return ring.replacements().awaited().stream().anyMatch(removed -> follows(joiner, removed));
+    }
+
+    /** Whether the node was admitted later than the removed one, on the same machine. */
+    private boolean follows(NodeId node, NodeId removed) {
+        NodeEntry now = Objects.requireNonNull(ring.node(node));
+        NodeEntry former = ring.node(removed);
+        return former != null
+                && node.compareTo(removed) > 0
+                && now.placement().host().equals(former.placement().host())
+                && now.placement().datacenter().equals(former.placement().datacenter());
+    }
+
+    /** The change by which an operator makes a member vacant, whatever the time and the disks say. */
+    static Change vacate(NodeId member, Function<NodeId, MemberHealth> health, Planner planner) {
+        return ring -> {
+            if (!ring.allows(Feature.VACANCIES)) {
+                return new Step.Not(Rejection.levelTooLow("A vacant member", Feature.VACANCIES, ring));
+            }
+            Rejection unknown = Changes.objection(ring, member, new StagedChange.Replace(null, false));
+            if (unknown != null || ring.isVacant(member)) {
+                return unknown == null ? Step.Done.INSTANCE : new Step.Not(unknown);
+            }
+            Objection objection = new LossChecks(ring, planner.buckets(ring), health).ofAll(member);
+            return objection == null
+                    ? new Step.To(Admissions.vacate(ring, member))
+                    : new Step.Not(Rejection.of(Rejection.Reason.CHANGE_NOT_APPLICABLE)
+                            .with("node", member)
+                            .with("because", objection.reason()));
+        };
+    }
+}

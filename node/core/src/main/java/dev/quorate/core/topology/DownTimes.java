@@ -1,0 +1,46 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.RingState;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Counts for how long each member has been the only one that is down (rules.md V1). It adds up the steps that its caller has really taken, so neither a
+ * wrong clock nor a pause of this process adds time. The counts are lost at a restart, which only delays a replacement.
+ */
+final class DownTimes {
+    private record Count(long heartbeat, Duration time) {}
+
+    private final SortedMap<NodeId, Count> counts = new TreeMap<>();
+
+    /** Call after each step of time. */
+    void add(Duration step, RingState ring, Function<NodeId, MemberHealth> health) {
+        List<NodeId> members = ring.withDisks();
+        counts.entrySet().removeIf(count -> {
+            MemberHealth now = health.apply(count.getKey());
+            return !members.contains(count.getKey()) || now.isAlive() || now.heartbeat() != count.getValue().heartbeat;
+        });
+        List<NodeId> missing =
+                members.stream().filter(id -> !health.apply(id).isAlive()).toList();
+        // When a cluster or a zone returns node by node, the last node gets its full time after the last but one.
+        if (missing.size() == 1 && !ring.paused()) {
+            NodeId only = missing.get(0);
+            if (health.apply(only).isDown()) {
+                counts.put(only, new Count(health.apply(only).heartbeat(), of(only).plus(step)));
+            }
+        }
+    }
+
+    Duration of(NodeId member) {
+        Count count = counts.get(member);
+        return count == null ? Duration.ZERO : count.time;
+    }
+
+    void clear() {
+        counts.clear();
+    }
+}

@@ -1,0 +1,126 @@
+package dev.quorate.core.topology;
+
+import java.util.List;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.ring.StagedChange;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the reasons for which a cluster must not give up a member's disk now. Each method returns null if it finds none. Pure. */
+final class LossChecks {
+    /**
+     * @param reason a clause for operators
+     * @param next the command to run next
+     */
+    record Objection(String reason, String next) {}
+
+    private static final String STATUS = "kvctl cluster status";
+    private static final String TRANSFERS = "kvctl cluster transfers";
+
+    private final RingState ring;
+    private final List<Bucket> buckets;
+    private final Function<NodeId, MemberHealth> health;
+
+    LossChecks(RingState ring, List<Bucket> buckets, Function<NodeId, MemberHealth> health) {
+        this.buckets = buckets;
+        this.ring = ring;
+        this.health = health;
+    }
+
+    /** Against making the member vacant. */
+    @Nullable
+    Objection ofAll(NodeId member) {
+        if (!ring.table().contains(member) || !health.apply(member).isDown()) {
+            return new Objection(member + (ring.table().contains(member) ? " is not DOWN" : " owns no slots"), STATUS);
+        }
+        Objection found = ofRing(member);
+        found = found == null ? ofMembers(member) : found;
+        return found == null ? ofVacancy() : found;
+    }
+
+    /** An operator is at work, whose plan an automatic one would change. */
+    @Nullable
+    Objection ofOperators() {
+        if (ring.paused()) {
+            return new Objection("transfers are paused", "kvctl cluster resume");
+        }
+        boolean onlyJoins = ring.staged().values().stream().allMatch(StagedChange.Join.class::isInstance);
+        if (!onlyJoins || !ring.stagedReplicas().isEmpty()) {
+            return new Objection("changes are staged, and must be committed or cleared", "kvctl cluster plan");
+        }
+        return ring.growth().isUnderWay() ? new Objection("the replicas are being raised", TRANSFERS) : null;
+    }
+
+    /** Those that a new machine would not remove. */
+    @Nullable
+    Objection ofRing(NodeId member) {
+        for (Bucket bucket : buckets) {
+            // The other owners may then lack an acknowledged write, or the former disk may answer a read alone (rules.md V2).
+            if (Math.min(bucket.r(), bucket.w()) < 2) {
+                return new Objection(
+                        "the bucket " + bucket.name() + " has R=" + bucket.r() + " and W=" + bucket.w()
+                                + ", so only an operator may give up a disk",
+                        "kvctl cluster replace " + member + " --unsafe");
+            }
+        }
+        Objection byOperators = ofOperators();
+        if (byOperators != null) {
+            return byOperators;
+        }
+        for (NodeId other : ring.withDisks()) {
+            // Even two that share no row may hold both copies of a sloppy write, one as a hint (rules.md V3).
+            if (!other.equals(member) && health.apply(other).isDown()) {
+                return new Objection(other + " is down too, and some writes may be only on these nodes", STATUS);
+            }
+        }
+        return ofRows(member);
+    }
+
+    /** A row has at most one position without its data (rules.md V4). */
+    private @Nullable Objection ofRows(NodeId member) {
+        if (ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)) {
+            return new Objection("the slots of another node are still being restored", TRANSFERS);
+        }
+        SlotTable table = ring.table();
+        for (NodeId vacant : ring.vacant()) {
+            if (!vacant.equals(member)
+                    && IntStream.range(0, table.slots())
+                            .anyMatch(slot -> table.owns(member, slot) && table.owns(vacant, slot))) {
+                return new Objection("it shares slots with " + vacant + ", which is vacant", STATUS);
+            }
+        }
+        return null;
+    }
+
+    /** Every other member must be known to have all its data. */
+    @Nullable
+    Objection ofMembers(NodeId member) {
+        for (NodeId other : ring.withDisks()) {
+            MemberHealth known = health.apply(other);
+            if (other.equals(member)) {
+                continue;
+            }
+            if (!known.isAlive() || known.condition() == Work.Condition.UNKNOWN) {
+                return new Objection("the state of " + other + " is not known yet", STATUS);
+            }
+            if (known.condition() == Work.Condition.RECOVERING) {
+                return new Objection(other + " is recovering, and may need its data", "kvctl repair status");
+            }
+        }
+        return null;
+    }
+
+    /** A move waits for its source and its receiver, and the receiver may hold the only other copy of a write. Only a replacement plans that anew. */
+    @Nullable
+    Objection ofVacancy() {
+        return ring.moves().isEmpty()
+                ? null
+                : new Objection(ring.moves().size() + " transfers are not complete", "kvctl cluster cancel --all");
+    }
+}

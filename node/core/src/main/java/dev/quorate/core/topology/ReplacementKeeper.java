@@ -1,0 +1,201 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.topology.Outlook.Action;
+import dev.quorate.core.topology.Outlook.Remedy;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives up members that stay down for longer than the setting replace-after. Every node counts, and can tell what will happen; the leading voter commits
+ * what {@link AutoReplacement} chooses. Confined to the event loop.
+ */
+public final class ReplacementKeeper {
+    /** What this node knows of the members beside the ring. */
+    public interface Members {
+        SortedMap<NodeId, MemberHealth> health();
+
+        /** The scope of a plan with these further changes. */
+        PlanScope planScope(SortedMap<NodeId, StagedChange> beside);
+    }
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A choice needs a plan, which takes a large ring many milliseconds. */
+    private static final int TICKS_BETWEEN_CHOICES = 5;
+
+    private static final Remedy TURNED_OFF =
+            new Remedy(Action.WAIT, false, "the setting replace-after is 0", "kvctl autoscale set --replace-after 2h");
+
+    private final NodeContext context;
+    private final Members members;
+    private final RingHousekeeper housekeeper;
+    private final Proposer proposer;
+    private final Planner planner;
+    private final DownTimes downTimes = new DownTimes();
+    private final Metrics.Counter replaced;
+    private final Metrics.Counter vacated;
+    // Only for reports. A step is always chosen anew.
+    private final SortedMap<NodeId, Remedy> remedies = new TreeMap<>();
+    private @Nullable RingVersion remediesOf;
+    private long ticks;
+    private long nextChoiceTick;
+    private boolean started;
+    private boolean ticking;
+    private boolean proposing;
+
+    ReplacementKeeper(
+            NodeContext context, Members members, RingHousekeeper housekeeper, Proposer proposer, Planner planner) {
+        this.context = context;
+        this.members = members;
+        this.housekeeper = housekeeper;
+        this.proposer = proposer;
+        this.planner = planner;
+        Metrics metrics = context.metrics();
+        this.replaced = metrics.counter("members_replaced_total", "Overdue members that this node has replaced");
+        this.vacated = metrics.counter("members_vacated_total", "Overdue members that this node has made vacant");
+        metrics.gauge("members_vacant", "Members whose disks were given up", () -> ring().vacant().size());
+        metrics.gauge(
+                "members_overdue",
+                "Members that have been down for replace-after, and still have their disks",
+                () -> count(outlook -> outlook.isOverdue() && !outlook.isVacant()));
+        metrics.gauge(
+                "members_replacement_waits",
+                "Members that are down or vacant, and that the cluster cannot replace by itself",
+                () -> count(outlook -> outlook.remedy().action() != Action.REPLACE));
+        context.ring().onChange((before, now) -> tickIfNeeded());
+    }
+
+    private long count(Predicate<Outlook> which) {
+        return outlooks().stream().filter(which).count();
+    }
+
+    private RingState ring() {
+        return context.ring().state();
+    }
+
+    public void start() {
+        started = true;
+        tickIfNeeded();
+    }
+
+    private void tickIfNeeded() {
+        if (started && !ticking && ring().scaling().replaces()) {
+            ticking = true;
+            context.timers().after(TICK, this::tick);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        tickIfNeeded();
+        if (!ticking) {
+            downTimes.clear();
+            return;
+        }
+        if (++ticks % TICKS_BETWEEN_CHOICES == 0) {
+            remedies.clear();
+        }
+        Function<NodeId, MemberHealth> health = health();
+        downTimes.add(TICK, ring(), health);
+        if (!proposing && ticks >= nextChoiceTick && context.self().equals(housekeeper.leadingVoter())) {
+            act(health);
+        }
+    }
+
+    private Function<NodeId, MemberHealth> health() {
+        SortedMap<NodeId, MemberHealth> all = members.health();
+        return member -> all.getOrDefault(member, MemberHealth.UNKNOWN);
+    }
+
+    private AutoReplacement judge(Function<NodeId, MemberHealth> health) {
+        return new AutoReplacement(ring(), health, planner, members::planScope);
+    }
+
+    private void act(Function<NodeId, MemberHealth> health) {
+        List<NodeId> overdue = absent(health).filter(id -> timeLeft(id).isZero()).toList();
+        if (overdue.isEmpty() && ring().replacements().awaited().isEmpty()) {
+            return;
+        }
+        nextChoiceTick = ticks + TICKS_BETWEEN_CHOICES;
+        AutoReplacement judge = judge(health);
+        for (NodeId member : overdue) {
+            AutoReplacement.Choice choice = judge.about(member);
+            RingState next = choice.next();
+            if (next != null) {
+                commit(next, (choice.remedy().action() == Action.REPLACE ? replaced : vacated)::increment);
+                return;
+            }
+        }
+        RingState readmitted = judge.readmission();
+        if (readmitted != null) {
+            commit(readmitted, () -> {});
+        }
+    }
+
+    /** The choice holds only for the ring from which it was made. */
+    private void commit(RingState next, Runnable committed) {
+        RingVersion base = ring().version();
+        proposing = true;
+        Change change = ring -> ring.version().equals(base) ? new Change.Step.To(next) : Change.Step.Done.INSTANCE;
+        proposer.submit(change, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
+            proposing = false;
+            if (outcome instanceof ChangeOutcome.Committed done && done.ring().equals(next)) {
+                committed.run();
+            }
+        });
+    }
+
+    /** The vacant members, and one that is down. Further ones only keep that one from being replaced. */
+    private Stream<NodeId> absent(Function<NodeId, MemberHealth> health) {
+        Stream<NodeId> down = ring().withDisks().stream()
+                .filter(id -> ring().scaling().replaces()
+                        && !id.equals(context.self())
+                        && health.apply(id).isDown())
+                .limit(1);
+        return Stream.concat(down, ring().vacant().stream());
+    }
+
+    private Duration timeLeft(NodeId member) {
+        Duration left = ring().scaling().replaceAfter().minus(downTimes.of(member));
+        return left.isNegative() || ring().isVacant(member) ? Duration.ZERO : left;
+    }
+
+    /** By the count of this node, which is that of the leading voter unless one of them has restarted. */
+    public List<Outlook> outlooks() {
+        if (!ring().scaling().replaces() && ring().vacant().isEmpty()) {
+            return List.of();
+        }
+        if (!ring().version().equals(remediesOf)) {
+            remedies.clear();
+            remediesOf = ring().version();
+        }
+        Function<NodeId, MemberHealth> health = health();
+        return absent(health)
+                .map(member -> new Outlook(member, ring().isVacant(member), timeLeft(member), remedy(member, health)))
+                .toList();
+    }
+
+    private Remedy remedy(NodeId member, Function<NodeId, MemberHealth> health) {
+        return ring().scaling().replaces()
+                ? remedies.computeIfAbsent(member, absent -> judge(health).about(member).remedy())
+                : TURNED_OFF;
+    }
+
+    /** Gives up the disk of a member that is down, if no acknowledged write is lost by that. */
+    public void vacate(NodeId member, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(AutoReplacement.vacate(member, health(), planner), timeout, done);
+    }
+}

@@ -1,0 +1,150 @@
+package dev.quorate.simulation.world;
+
+import dev.quorate.core.NodeState;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Machines that stay away until the cluster gives them up. When one returns to a vacant place, this class does what its server would: it sets the data
+ * aside, and asks for admission with an empty disk. That is part of the product, so it goes on after the faults have ended.
+ */
+final class Absences {
+    private static final long LOOK_NANOS = 300_000_000L;
+
+    /** Until then, the process serves clients and meets peers with its former disk. */
+    private static final double NOTICES_AT_A_LOOK = 0.3;
+
+    private final SimWorld world;
+    private final ChaosCalendar chaos;
+    private final ChaosCalendar always;
+    private final MachineRoom room;
+    private final FaultyPaths network;
+    private final AgreedRing ring;
+    private final NewDisks newDisks;
+    private final SimRandom random;
+    private final int otherOwners;
+    private final SortedSet<Integer> awaitingAdmission = new TreeSet<>();
+    private int disks;
+
+    Absences(
+            SimWorld world,
+            NodeSettings settings,
+            ChaosCalendar chaos,
+            MachineRoom room,
+            FaultyPaths network,
+            AgreedRing ring,
+            Situations situations) {
+        this.world = world;
+        this.chaos = chaos;
+        this.always = new ChaosCalendar(world);
+        this.room = room;
+        this.network = network;
+        this.ring = ring;
+        this.newDisks = new NewDisks(always, room, ring, situations);
+        this.random = settings.setup().random("absences", 0);
+        this.otherOwners = settings.setup().n() - 1;
+        if (ring.latest().scaling().replaces()) {
+            room.keepAddresses();
+            always.after(LOOK_NANOS, this::look);
+        }
+    }
+
+    /** The machine is dead, cut off or suspended. In a third of the cases it returns in the moment in which the cluster gives it up. */
+    void begin(SimMachine machine, Fault fault) {
+        SimProcess process = machine.process();
+        if (process == null) {
+            return;
+        }
+        Runnable comeBack = switch (fault.pick() % 4) {
+            case 0 -> cutOff(machine);
+            case 1 -> {
+                process.loop().siblings().forEach(SimEventLoop::pause);
+                yield () -> process.loop().siblings().forEach(SimEventLoop::resume);
+            }
+            default -> {
+                room.end(machine, fault.intensity(), fault.pick() % 5 == 0);
+                yield () -> {
+                    if (machine.process() == null && !machine.isLost() && !awaitsAdmission(machine)) {
+                        room.start(machine);
+                    }
+                };
+            }
+        };
+        chaos.later(fault, comeBack);
+        if (fault.pick() % 3 == 0) {
+            long endsAtNanos = world.now() + fault.durationNanos();
+            boolean[] returned = {false};
+            ring.onChange(now -> {
+                if (!returned[0] && world.now() < endsAtNanos && !isMember(machine, now)) {
+                    returned[0] = true;
+                    chaos.after(0, comeBack);
+                }
+            });
+        }
+    }
+
+    private Runnable cutOff(SimMachine machine) {
+        List<Partition.Cut> cuts =
+                Partition.around(List.of(machine.number()), room.machines().size());
+        cuts.forEach(cut -> network.cut(cut.from(), cut.to(), true));
+        return () -> cuts.forEach(cut -> network.cut(cut.from(), cut.to(), false));
+    }
+
+    /** Whether the ring has the machine's node, with the disk that is in the machine. */
+    static boolean isMember(SimMachine machine, RingState ring) {
+        NodeId id = new NodeId(machine.number());
+        if (!ring.isActive(id)) {
+            return false;
+        }
+        RingState admitted = machine.disk().admitted();
+        return !ring.scaling().replaces() || !ring.hasReplaced(id, admitted == null ? "" : uuidIn(admitted, id));
+    }
+
+    private static String uuidIn(RingState ring, NodeId id) {
+        NodeEntry entry = ring.node(id);
+        return Objects.requireNonNull(entry).uuid();
+    }
+
+    boolean awaitsAdmission(SimMachine machine) {
+        return awaitingAdmission.contains(machine.number()) && machine.process() == null;
+    }
+
+    private void look() {
+        always.after(LOOK_NANOS, this::look);
+        for (SimMachine machine : room.machines()) {
+            SimProcess process = machine.process();
+            if (process == null) {
+                continue;
+            }
+            awaitingAdmission.remove(machine.number());
+            if (ring.isActive(machine.number()) && isRefused(machine, process) && random.chance(NOTICES_AT_A_LOOK)) {
+                room.stop(process);
+                room.replaceDisk(machine, new SimDisk(), otherOwners);
+                room.end(machine, 1, false);
+                awaitingAdmission.add(machine.number());
+                newDisks.join(machine, "next-disk-" + ++disks, disks);
+            }
+        }
+    }
+
+    /** By its own ring, or by the greeting of a peer. */
+    private boolean isRefused(SimMachine machine, SimProcess process) {
+        if (process.loop().paused() || process.loop().dead()) {
+            return false;
+        }
+        return process.core().state() == NodeState.OLD_COPY
+                || room.machines().stream().anyMatch(other -> {
+                    SimProcess peer = other.process();
+                    return peer != null
+                            && !peer.loop().paused()
+                            && process.core().router().peers().connected(peer.name())
+                            && peer.ring().version().compareTo(process.ring().version()) > 0
+                            && !isMember(machine, peer.ring());
+                });
+    }
+}
