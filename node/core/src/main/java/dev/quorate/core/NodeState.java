@@ -14,7 +14,7 @@ public enum NodeState {
     /** Its disk is a copy from before the floor, or was given up, so it serves neither clients nor peers (rules.md G10). */
     OLD_COPY;
 
-    /** Whether a peer gets more than pings and the ring: the node has loaded, both are members, and the peer's disk was not given up (rules.md V6). */
+    /** Whether a peer gets more than pings and the ring: the node has loaded, both are members, and the peer's disk was not given up (rules.md Y6). */
     boolean servesPeer(NodeContext node, NodeId peer) {
         RingState ring = node.ring().state();
         return this != STARTING && this != OLD_COPY && ring.isActive(node.self()) && ring.isActive(peer) && !ring.isVacant(peer);

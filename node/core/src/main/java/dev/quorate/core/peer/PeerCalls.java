@@ -116,7 +116,7 @@ public final class PeerCalls {
         metrics.gauge("peer_calls_in_flight", "Calls waiting for an answer", pending::size);
     }
 
-    /** A vacant member gets no requests, even if a process on its former disk is still connected (rules.md V6). */
+    /** A vacant member gets no requests, even if a process on its former disk is still connected (rules.md Y6). */
     public void shun(Predicate<NodeId> vacant) {
         isVacant = vacant;
     }

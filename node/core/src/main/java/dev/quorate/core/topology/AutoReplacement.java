@@ -77,7 +77,7 @@ final class AutoReplacement {
         return withoutSuccessor(member, attempt.lacks);
     }
 
-    /** A vacant member cannot restore a quorum by its return, so only a filling disk is worth that step (rules.md V5). */
+    /** A vacant member cannot restore a quorum by its return, so only a filling disk is worth that step (rules.md Y5). */
     private Choice withoutSuccessor(NodeId member, String lacks) {
         String add = "kvctl autoscale status";
         NodeId filling = ring.withDisks().stream()

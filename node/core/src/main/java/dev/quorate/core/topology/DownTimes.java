@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Counts for how long each member has been the only one that is down (rules.md V1). It adds up the steps that its caller has really taken, so neither a
+ * Counts for how long each member has been the only one that is down (rules.md Y1). It adds up the steps that its caller has really taken, so neither a
  * wrong clock nor a pause of this process adds time. The counts are lost at a restart, which only delays a replacement.
  */
 final class DownTimes {

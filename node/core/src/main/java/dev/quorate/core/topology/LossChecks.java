@@ -61,7 +61,7 @@ final class LossChecks {
     @Nullable
     Objection ofRing(NodeId member) {
         for (Bucket bucket : buckets) {
-            // The other owners may then lack an acknowledged write, or the former disk may answer a read alone (rules.md V2).
+            // The other owners may then lack an acknowledged write, or the former disk may answer a read alone (rules.md Y2).
             if (Math.min(bucket.r(), bucket.w()) < 2) {
                 return new Objection(
                         "the bucket " + bucket.name() + " has R=" + bucket.r() + " and W=" + bucket.w()
@@ -74,7 +74,7 @@ final class LossChecks {
             return byOperators;
         }
         for (NodeId other : ring.withDisks()) {
-            // Even two that share no row may hold both copies of a sloppy write, one as a hint (rules.md V3).
+            // Even two that share no row may hold both copies of a sloppy write, one as a hint (rules.md Y3).
             if (!other.equals(member) && health.apply(other).isDown()) {
                 return new Objection(other + " is down too, and some writes may be only on these nodes", STATUS);
             }
@@ -82,7 +82,7 @@ final class LossChecks {
         return ofRows(member);
     }
 
-    /** A row has at most one position without its data (rules.md V4). */
+    /** A row has at most one position without its data (rules.md Y4). */
     private @Nullable Objection ofRows(NodeId member) {
         if (ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)) {
             return new Objection("the slots of another node are still being restored", TRANSFERS);

@@ -4,7 +4,7 @@ import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import java.util.List;
 
-/** V4: no row of any ring has two positions that are vacant or being restored. Only plans without an operator's replacements can demand that. */
+/** Y4: no row of any ring has two positions that are vacant or being restored. Only plans without an operator's replacements can demand that. */
 final class VacancyWitness {
     private VacancyWitness() {}
 
@@ -18,7 +18,7 @@ final class VacancyWitness {
                                             && move.to().equals(owner)))
                     .count();
             if (lacking > 1) {
-                findings.violated("V4", "", lacking + " owners of slot " + slot + " lack its data in " + ring);
+                findings.violated("Y4", "", lacking + " owners of slot " + slot + " lack its data in " + ring);
                 return;
             }
         }

@@ -145,6 +145,7 @@ class GossipCodecLawTest {
                 random.nextInt(101),
                 random.nextInt(1 << 16),
                 random.nextInt(101),
-                random.nextBoolean());
+                random.nextBoolean(),
+                Work.Condition.values()[random.nextInt(Work.Condition.values().length)]);
     }
 }

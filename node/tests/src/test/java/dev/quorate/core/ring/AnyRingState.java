@@ -160,7 +160,14 @@ final class AnyRingState {
                     Duration.ofSeconds(1 + random.nextInt(600)),
                     Duration.ofHours(1 + random.nextInt(168)),
                     reserved,
-                    reserved * 1_000_000_000L));
+                    reserved * 1_000_000_000L,
+                    Duration.ofSeconds(random.nextInt(3) * 3600L)));
+        }
+        if (random.nextInt(4) == 0) {
+            edit.replacements(
+                    random.nextBoolean()
+                            ? edit.replacements.withDiskChange()
+                            : edit.replacements.awaiting(new NodeId(1 + random.nextInt(300))));
         }
     }
 

@@ -33,6 +33,7 @@ final class ScalingDecisionTest {
 
     private final Map<Integer, Work> work = new HashMap<>();
     private final Map<Integer, Duration> down = new HashMap<>();
+    private final List<NodeId> lost = new ArrayList<>();
     private RingState ring;
 
     @ParameterizedTest(name = "{0} nodes with demand {1}, low {2} and peak {3} each: {4} needed, {5} wanted")
@@ -244,6 +245,32 @@ final class ScalingDecisionTest {
                         "Autoscaling cannot add or remove nodes now, because transfers are paused. Run 'kvctl cluster resume'.");
     }
 
+    /** Rules.md S6. */
+    @Test
+    void anOverdueMemberWithoutASuccessorAsksForOneMoreNodeInItsRackEvenAtTheLimit() {
+        cluster(steady(10), 1, "dc1/r1", "dc1/r2", "dc1/r3");
+        change(edit -> edit.scaling(settings(3, 1000, 0)));
+        down.put(2, Duration.ofMinutes(1));
+        assertThat(decision().wanted()).isEqualTo(3);
+
+        lost.add(new NodeId(2));
+
+        assertThat(decision().nodes()).isEqualTo(3);
+        assertThat(decision().racks()).extracting(ScalingDecision.RackTotal::wanted).containsExactly(1, 2, 1);
+        assertThat(decision().explanation())
+                .contains("1 node should join now, because n2 stays down, and the other nodes cannot take its place.");
+    }
+
+    @Test
+    void anOverdueMemberAddsNoSecondNodeBeyondTheLimit() {
+        cluster(4, steady(10));
+        change(edit -> edit.scaling(settings(3, 1000, 0)));
+        down.put(2, Duration.ofHours(3));
+        lost.add(new NodeId(2));
+
+        assertThat(decision().wanted()).isEqualTo(4);
+    }
+
     private static Work steady(long demand) {
         return new Work(demand, demand, demand, 0, 0, 0, 0, 0, 0, false);
     }
@@ -292,6 +319,6 @@ final class ScalingDecisionTest {
                         work.get(entry.id().number()),
                         down.get(entry.id().number())))
                 .toList();
-        return new ScalingDecision(ring, members, NOW);
+        return new ScalingDecision(ring, members, lost, NOW);
     }
 }
