@@ -34,7 +34,7 @@ public final class Autoscaling {
 
     private record ShardSample(WorkSample work, Work.Condition condition) {
         ShardSample(Shard shard) {
-            this(shard.sampleWork(), shard.condition());
+            this(shard.sampleWork(), shard.checkCondition());
         }
     }
 
@@ -112,8 +112,8 @@ public final class Autoscaling {
                 members.add(new ScalingMember(entry, view.work(), downFor(view)));
             }
         }
-        List<NodeId> lost = replacements.outlooks().stream()
-                .filter(outlook -> outlook.isOverdue() && outlook.remedy().needsMachine())
+        List<NodeId> lost = replacements.overdue().stream()
+                .filter(outlook -> outlook.remedy().needsMachine())
                 .map(Outlook::member)
                 .toList();
         return new ScalingDecision(ring, members, lost, node.clock().wallMillis() / 1000);

@@ -67,7 +67,7 @@ public record NodeEnvironment(
         metrics.gauge("deadlines_kept", "Pending timeouts", timers::size);
         PeerCalls peers = new PeerCalls(transport, timers, clock, metrics);
         CurrentRing ring = new CurrentRing(first);
-        peers.shun(peer -> ring.state().isVacant(peer));
+        peers.exclude(peer -> ring.state().isVacant(peer));
         return new NodeContext(
                 self,
                 ring,

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.replica.RecordRescue;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.Coordinator;
@@ -87,6 +88,7 @@ public final class Shard {
     private final ChangeCoordinator changes;
     private final FeedUpkeep feeds;
     private final FitnessMonitor monitor;
+    private final RecordRescue rescue;
     private final Coordinator coordinator;
     private final DotMint mint;
     private final HybridClockMark clockMark;
@@ -117,6 +119,7 @@ public final class Shard {
                         whole.boots().current()),
                 range);
         ReplicaSide side = new ReplicaSide(replica, capacity);
+        this.rescue = side.rescue();
         BackgroundThrottle throttle = new BackgroundThrottle(
                 node.clock(),
                 node.loop(),
@@ -235,13 +238,20 @@ public final class Shard {
                 !replica.records().hints().isEmpty());
     }
 
-    Work.Condition condition() {
-        if (replica.recovering().count() > 0) {
+    /** Also retries the repairs of damaged records, so that a past failure does not count for ever. */
+    Work.Condition checkCondition() {
+        if (replica.recovering().mayLackAny() || rescue.isWaiting()) {
+            rescue.retry();
             return Work.Condition.RECOVERING;
         }
         boolean fills = node.storage().space().isUsedBy(FILLING_PERCENT)
                 || node.storage().refusal(Storage.WriteKind.CLIENT_PUT) == Storage.Pressure.STORAGE_FULL;
-        return fills && collector.status().overdueSeconds() > 0 ? Work.Condition.FILLING : Work.Condition.SOUND;
+        if (!fills) {
+            return Work.Condition.SOUND;
+        }
+        // While a link holds the collection up, a vacant member would free nothing.
+        Collector.CollectionStatus collection = collector.status();
+        return collection.overdueSeconds() > 0 && collection.links().isEmpty() ? Work.Condition.FILLING : Work.Condition.SOUND;
     }
 
     /** 0 to 100: how full the fullest queue of an operation is. */

@@ -3,6 +3,9 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.link.LinkConfig;
+import dev.quorate.simulation.world.LinkSpec;
+import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.core.ProtectionGap;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
@@ -131,6 +134,84 @@ class UnattendedClusterTest {
     }
 
     @Test
+    void aDamagedRecordKeepsTheDeadMembersDiskFromBeingGivenUp() {
+        found(3);
+        inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);
+        String key = Setup.key(0).bytes().utf8();
+        write(key, "value", null);
+        pass(1);
+        cluster.kill(3);
+        inflict(Fault.Kind.DAMAGED_RECORD, 2, 1000);
+        pass(1);
+        write(key, "other", null);
+
+        work(3 * REPLACE_AFTER_SECONDS);
+        assertThat(gaps()).singleElement().asString().contains("n2 is recovering");
+
+        cluster.onAny(node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
+        pass(1);
+        assertThat(ring().vacant()).isEmpty();
+    }
+
+    @Test
+    void aDamagedRecordIsRepairedWithoutTheVacantMember() {
+        found(3);
+        inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);
+        String key = Setup.key(0).bytes().utf8();
+        write(key, "value", null);
+        pass(1);
+        cluster.kill(3);
+        workUntil("n3 is vacant", () -> ring().isVacant(new NodeId(3)));
+
+        inflict(Fault.Kind.DAMAGED_RECORD, 2, 1000);
+        pass(1);
+        write(key, "other", null);
+        pass(2);
+
+        assertThat(fleet.metrics().total("records_rescued_total")).isEqualTo(1);
+    }
+
+    @Test
+    void aVacantMemberLosesItsSeatAmongTheVotersIfAnotherNodeCanTakeIt() {
+        found(4);
+        cluster.kill(3);
+        pass(15);
+        assertThat(ring().voters()).contains(new NodeId(3));
+
+        cluster.onAny(node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
+        pass(4);
+
+        assertThat(ring().voters()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(4));
+    }
+
+    @Test
+    void aNodeThatWasGivenUpBringsNoDeletedValueBackThroughALink() {
+        found(List.of(spec(1, 4, List.of()), spec(2, 1, List.of())));
+        write("deleted", "old", null);
+        pass(3);
+        Key key = keyOf("deleted");
+        int outcast = cluster.owners(key).stream().mapToInt(NodeId::number).max().orElseThrow();
+        // The machine is cut off from its own cluster only.
+        cluster.inflict(new Fault(0, Fault.Kind.ABSENCE, 0, 1000_000 * MILLI, outcast, outcast, 0, 1, 4));
+        workUntil("it is replaced", () -> ring().isGone(new NodeId(outcast)) && ring().moves().isEmpty());
+
+        write("deleted", null, null);
+        pass(40);
+
+        assertThat(fleet.clusters().stream().flatMap(SimCluster::records))
+                .as("records of both clusters")
+                .noneMatch(record -> record.key().equals(key));
+    }
+
+    @Test
+    @WithMistakes
+    void aLinkThatTrustsSuchANodeIsCaught() {
+        assertThatThrownBy(() -> Planted.during(
+                        "Y8_LINKS_NEED_NO_PROOF", this::aNodeThatWasGivenUpBringsNoDeletedValueBackThroughALink))
+                .hasMessageContainingAll("records of both clusters", "deleted");
+    }
+
+    @Test
     void aClusterThatReturnsNodeByNodeGivesUpNoNode() {
         found(5);
         inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);
@@ -196,20 +277,32 @@ class UnattendedClusterTest {
     }
 
     private void found(int nodes, List<Integer> datacenters) {
+        found(List.of(spec(1, nodes, datacenters)));
+    }
+
+    private static ClusterSpec spec(int number, int nodes, List<Integer> datacenters) {
+        int n = Math.min(3, nodes);
         Setup setup = new Setup(
-                1, nodes, 3, 2, 2, nodes > 10 ? 7 : 3, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN, MILLI, false, 2 * MILLI, 0, MILLI,
+                number, nodes, n, n / 2 + 1, n / 2 + 1, nodes > 10 ? 7 : 3, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN, MILLI, false, 2 * MILLI, 0, MILLI,
                 Deployment.SKEW_MILLIS, 0, 20 * MILLI, 0.1, 32, 0, 0, false, Mode.STRICT, Mode.SLOPPY, Bucket.Repair.ASYNC, 1 << 20, nodes);
         Deployment usual = Deployment.WITH_EXPIRY;
-        Tuning tuning = new Tuning(Tuning.DEFAULTS.links(), Duration.ofHours(1), Duration.ofSeconds(nodes))
+        LinkConfig links = new LinkConfig(1 << 20, 1000, Duration.ofMillis(200), Duration.ofSeconds(5));
+        Tuning tuning = new Tuning(links, Duration.ofHours(1), Duration.ofSeconds(nodes))
                 .replacingAfter(Duration.ofSeconds(REPLACE_AFTER_SECONDS));
-        fleet = Fleet.of(
-                ClusterSpec.of(setup)
-                        .withDeployment(new Deployment(datacenters, usual.level(), 0, 0, usual.lifecycle()))
-                        .withTuning(tuning),
-                new Subject());
+        Deployment deployment = new Deployment(datacenters, usual.level(), 0, 0, usual.lifecycle());
+        return new ClusterSpec(number, setup, deployment, tuning, 1, List.of(), List.of());
+    }
+
+    /** Several clusters are linked. The tests break and use the first one. */
+    private void found(List<ClusterSpec> clusters) {
+        LinkSpec links = new LinkSpec(LinkSpec.Shape.MESH, false, false, 20 * MILLI, 0);
+        fleet = new Fleet(new SimWorld(1), clusters, links, spec -> List.of(), new Subject());
         cluster = fleet.first();
-        cluster.startAll();
+        fleet.clusters().forEach(SimCluster::startAll);
         pass(12);
+        while (fleet.addMissingLinks().isPresent()) {
+            pass(1);
+        }
     }
 
     private void inflict(Fault.Kind kind, int machine, int seconds) {

@@ -200,6 +200,9 @@ final class LinkSender {
             }
             if (refusal == PeerReply.Refusal.EXPIRED) {
                 // This refusal has brought the other cluster's present ring.
+                if (!remote.isAsOfCurrent()) {
+                    pause(context.config().tick());
+                }
                 end(Stage.BACKLOG);
                 return;
             }

@@ -29,6 +29,7 @@ final class RemoteCluster {
     private final LinkContext context;
     private final NodeContext node;
     private final LinkTransport transport;
+    private final MembershipProof proof;
     private ClusterLink link;
     private Contact contact = Contact.NOT_YET;
     private @Nullable ClusterGreeting lastGreeting;
@@ -48,6 +49,7 @@ final class RemoteCluster {
         this.context = context;
         this.node = context.node();
         this.transport = transport;
+        this.proof = new MembershipProof(context.local().whole(), context.config().callTimeout());
         this.link = link;
         this.pingAtNanos = node.clock().nanos();
         this.judgeAtNanos = pingAtNanos;
@@ -62,6 +64,9 @@ final class RemoteCluster {
         link = present;
         Contact before = contact;
         Contact stream = transport.contact(link.number());
+        if (needsProof() && stream instanceof Contact.Greeted) {
+            proof.renew(theirRing());
+        }
         contact = judge(stream);
         if (isOpen()) {
             measureRoundTrip();
@@ -116,6 +121,13 @@ final class RemoteCluster {
             if (!theirs.linksToYou()) {
                 return new Contact.Missing(
                         link.name() + " has no link to this cluster: run kvctl link add there", false);
+            }
+            if (needsProof() && proof.isRefused()) {
+                return new Contact.Missing(
+                        "this node reaches no majority of its own voters, and may have been replaced: start the nodes that are down", false);
+            }
+            if (needsProof() && proof.asOf() == 0) {
+                return Contact.NOT_YET;
             }
         }
         return now;
@@ -187,7 +199,21 @@ final class RemoteCluster {
 
     /** For a record that is read now. Never 0, which stands for a release that does not say. */
     long asOf() {
+        return needsProof() ? Math.max(1, proof.asOf()) : theirRing();
+    }
+
+    /** Whether {@link #asOf} is the latest ring that this node knows of that cluster. */
+    boolean isAsOfCurrent() {
+        return asOf() >= theirRing();
+    }
+
+    private long theirRing() {
         return Math.max(1, transport.ringOf(link.number()));
+    }
+
+    /** Otherwise only an operator gives up a node, and a survivor sends its writes even without a majority. */
+    private boolean needsProof() {
+        return node.ring().state().scaling().replaces();
     }
 
     /** Whether the key is known to stay in this cluster. */

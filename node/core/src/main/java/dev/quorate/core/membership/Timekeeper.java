@@ -4,7 +4,6 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.ClusterClock.ClockReading;
 import dev.quorate.core.runtime.ClusterClock.TimeSetting;
@@ -139,7 +138,7 @@ public final class Timekeeper {
 
         PollRound() {
             List<NodeId> voting = electorate.of(
-                    node.self(), node.table().members().stream().map(Member::id).toList());
+                    node.self(), node.ring().state().withDisks());
             this.peers = voting.stream()
                     .filter(member -> !member.equals(node.self()))
                     .toList();

@@ -117,7 +117,7 @@ public final class PeerCalls {
     }
 
     /** A vacant member gets no requests, even if a process on its former disk is still connected (rules.md Y6). */
-    public void shun(Predicate<NodeId> vacant) {
+    public void exclude(Predicate<NodeId> vacant) {
         isVacant = vacant;
     }
 

@@ -25,9 +25,9 @@ public record Work(
         int busiestPercent,
         boolean hintsWait,
         Condition condition) {
-    /** What the leading voter must know of a member before it gives up another one. The order is that of the encoding, and a node has the last of its shards. */
+    /** What the leading voter must know of a member before it gives up another one. The order is that of the encoding. Of the conditions of its shards, a node announces the one that comes last here. */
     public enum Condition {
-        /** The level of the ring does not allow to tell. */
+        /** Below level 9, no condition is announced. */
         UNKNOWN,
         SOUND,
         /** Its disk is 70 % full, and keys wait for their collection. */

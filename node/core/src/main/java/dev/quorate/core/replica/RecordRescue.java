@@ -1,5 +1,7 @@
 package dev.quorate.core.replica;
 
+import java.util.Map;
+import java.util.LinkedHashMap;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -36,6 +38,8 @@ public final class RecordRescue {
     private final Ownership ownership;
     // Only used for look-ups: its order is never visible.
     private final Set<KeyHash> underWay = new HashSet<>();
+    // Up to MAX_UNDER_WAY records that are still damaged.
+    private final Map<KeyHash, Key> unrepaired = new LinkedHashMap<>();
     private final Metrics.Counter rescued;
     private final Metrics.Counter postponed;
     private final Metrics.Counter hintsLost;
@@ -51,7 +55,11 @@ public final class RecordRescue {
 
     public void start(Key key, KeyHash hash) {
         List<NodeId> owners = ownership.owners(key, hash);
-        if (owners.isEmpty() || underWay.contains(hash)) {
+        if (underWay.contains(hash)) {
+            return;
+        }
+        unrepaired.remove(hash);
+        if (owners.isEmpty()) {
             return;
         }
         boolean owns = owners.contains(node.self());
@@ -59,13 +67,29 @@ public final class RecordRescue {
             forget(key, hash);
             return;
         }
-        int others = owners.size() - (owns ? 1 : 0);
-        if (underWay.size() >= MAX_UNDER_WAY || others == 0) {
+        // A vacant owner has nothing to give.
+        List<NodeId> others = owners.stream()
+                .filter(owner -> !owner.equals(node.self()) && !node.ring().state().isVacant(owner))
+                .toList();
+        if (!others.isEmpty() && unrepaired.size() < MAX_UNDER_WAY) {
+            unrepaired.put(hash, key);
+        }
+        if (underWay.size() >= MAX_UNDER_WAY || others.isEmpty()) {
             postponed.increment();
             return;
         }
         underWay.add(hash);
-        new Rescue(key, hash, others).ask(owners);
+        new Rescue(key, hash, others.size()).ask(others);
+    }
+
+    /** Whether a damaged record still waits for the other owners. */
+    public boolean isWaiting() {
+        return !unrepaired.isEmpty();
+    }
+
+    /** Tries again for those that wait, which no client may read for a long time. */
+    public void retry() {
+        new LinkedHashMap<>(unrepaired).forEach((hash, key) -> start(key, hash));
     }
 
     /**
@@ -105,32 +129,25 @@ public final class RecordRescue {
             this.outstanding = outstanding;
         }
 
-        void ask(List<NodeId> owners) {
-            for (NodeId owner : owners) {
-                if (!owner.equals(node.self())) {
-                    node.peers()
-                            .call(
-                                    owner,
-                                    PeerRequest.Read.ofOwner(key, ownership.rowEpoch(hash)),
-                                    TIMEOUT,
-                                    new PeerCalls.Waiter() {
-                                        @Override
-                                        public void answered(PeerReply reply) {
-                                            if (reply instanceof PeerReply.ReadReply read) {
-                                                add(read.object());
-                                            } else {
-                                                complete = false;
-                                            }
-                                            settle();
-                                        }
+        void ask(List<NodeId> others) {
+            for (NodeId owner : others) {
+                node.peers().call(owner, PeerRequest.Read.ofOwner(key, ownership.rowEpoch(hash)), TIMEOUT, new PeerCalls.Waiter() {
+                    @Override
+                    public void answered(PeerReply reply) {
+                        if (reply instanceof PeerReply.ReadReply read) {
+                            add(read.object());
+                        } else {
+                            complete = false;
+                        }
+                        settle();
+                    }
 
-                                        @Override
-                                        public void failed(PeerCalls.CallFailure failure) {
-                                            complete = false;
-                                            settle();
-                                        }
-                                    });
-                }
+                    @Override
+                    public void failed(PeerCalls.CallFailure failure) {
+                        complete = false;
+                        settle();
+                    }
+                });
             }
         }
 
@@ -156,6 +173,7 @@ public final class RecordRescue {
         private void replace(Lookup lookup) {
             underWay.remove(hash);
             if (!(lookup instanceof Lookup.Damaged)) {
+                unrepaired.remove(hash);
                 return;
             }
             if (node.storage().refusal(WriteKind.BACKGROUND) != null || local.refusesAsOld(asOf)) {
@@ -168,6 +186,7 @@ public final class RecordRescue {
                 postponed.increment();
                 return;
             }
+            unrepaired.remove(hash);
             CompletionStage<?> durable = local.records().replaceDamaged(hash, record);
             durable.whenComplete((done, failure) -> {
                 if (failure == null) {

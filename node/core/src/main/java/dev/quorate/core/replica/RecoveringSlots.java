@@ -313,6 +313,11 @@ public final class RecoveringSlots {
         return contains(slot) || lacking.containsKey(slot);
     }
 
+    /** Whether this node may have lost any write that it acknowledged. */
+    public boolean mayLackAny() {
+        return count() > 0 || !lacking.isEmpty();
+    }
+
     public int count() {
         return enabled ? awaitedByReads() : 0;
     }

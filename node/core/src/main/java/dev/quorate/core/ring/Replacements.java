@@ -11,7 +11,10 @@ import java.util.stream.Stream;
  * @param diskChanges how often a member has become vacant, or has got a disk after that
  * @param awaited members that the cluster removed by itself, oldest first. Their machines join again without a command
  */
-public record Replacements(int diskChanges, List<NodeId> awaited) {
+public record Replacements(int diskChanges, List<Awaited> awaited) {
+    /** @param firstNumber the lowest that the machine's next node can have; older nodes on its host are others */
+    public record Awaited(NodeId removed, int firstNumber) {}
+
     public static final Replacements NONE = new Replacements(0, List.of());
 
     /** Most of these machines never return. An operator commits the join of one that the ring has forgotten. */
@@ -27,12 +30,12 @@ public record Replacements(int diskChanges, List<NodeId> awaited) {
         return new Replacements(diskChanges + 1, awaited);
     }
 
-    public Replacements awaiting(NodeId removed) {
-        Stream<NodeId> kept = awaited.stream().skip(awaited.size() < MOST_AWAITED ? 0 : 1);
-        return withAwaited(Stream.concat(kept, Stream.of(removed)).toList());
+    public Replacements awaiting(Awaited machine) {
+        Stream<Awaited> kept = awaited.stream().skip(awaited.size() < MOST_AWAITED ? 0 : 1);
+        return withAwaited(Stream.concat(kept, Stream.of(machine)).toList());
     }
 
-    public Replacements withAwaited(List<NodeId> removed) {
-        return new Replacements(diskChanges, removed);
+    public Replacements withAwaited(List<Awaited> machines) {
+        return new Replacements(diskChanges, machines);
     }
 }

@@ -164,15 +164,19 @@ final class RingSections {
     private static Bytes replacements(Replacements replacements) {
         ByteWriter out = new ByteWriter(16);
         out.varint(replacements.diskChanges());
-        replacements.awaited().forEach(node -> out.varint(node.number()));
+        for (Replacements.Awaited machine : replacements.awaited()) {
+            out.varint(machine.removed().number());
+            out.varint(machine.firstNumber());
+        }
         return out.bytes();
     }
 
     private static Replacements replacements(ByteReader in) {
         int diskChanges = in.intBetween(0, Integer.MAX_VALUE / 2, "changes of disks");
-        List<NodeId> awaited = new ArrayList<>();
+        List<Replacements.Awaited> awaited = new ArrayList<>();
         while (in.left() > 0) {
-            awaited.add(new NodeId(in.intBetween(1, Integer.MAX_VALUE, "awaited node")));
+            NodeId removed = new NodeId(in.intBetween(1, Integer.MAX_VALUE, "awaited node"));
+            awaited.add(new Replacements.Awaited(removed, in.intBetween(1, Integer.MAX_VALUE, "its first number")));
         }
         return new Replacements(diskChanges, awaited);
     }

@@ -95,8 +95,8 @@ final class Explanation {
         int difference = (held ? decision.unhindered() : decision.wanted()) - nodes;
         String when = held ? " as soon as possible" : " now";
         String wait = Words.duration(settings.joinAfter());
-        if (difference > 0 && !decision.succeeded().isEmpty()) {
-            return Words.nodes(difference) + " should join" + when + ", because " + Words.names(decision.succeeded())
+        if (difference > 0 && !decision.awaitingSuccessor().isEmpty()) {
+            return Words.nodes(difference) + " should join" + when + ", because " + Words.names(decision.awaitingSuccessor())
                     + " stays down, and the other nodes cannot take its place.";
         }
         if (difference > 0) {

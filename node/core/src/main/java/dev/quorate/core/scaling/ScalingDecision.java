@@ -30,7 +30,7 @@ public final class ScalingDecision {
     private final List<Hold> holds;
     private final RackTotals racks;
     // At most one, since a cluster replaces one member at a time.
-    private final List<ScalingMember> succeeded;
+    private final List<ScalingMember> awaitingSuccessor;
     private final int unhindered;
 
     /** For a cluster in which no member is overdue. */
@@ -49,14 +49,14 @@ public final class ScalingDecision {
         this.staying = members.stream().filter(ScalingMember::stays).toList();
         this.demand = new Demand(ring, members);
         this.holds = new ArrayList<>(Holds.of(ring, members, lost));
-        this.succeeded = members.stream()
+        this.awaitingSuccessor = members.stream()
                 .filter(member -> member.stays() && lost.contains(member.id()))
                 .limit(settings.isOn() && nodes() <= settings.most() ? 1 : 0)
                 .toList();
         this.racks = new RackTotals(staying, ring.table().width());
-        this.unhindered = settings.isOn() && !staying.isEmpty() ? Math.max(size(), succeeded.isEmpty() ? 0 : nodes() + 1) : nodes();
+        this.unhindered = settings.isOn() && !staying.isEmpty() ? Math.max(size(), awaitingSuccessor.isEmpty() ? 0 : nodes() + 1) : nodes();
         if (unhindered > nodes() && holds.stream().noneMatch(Hold::holdsJoins)) {
-            succeeded.forEach(racks::growBeside);
+            awaitingSuccessor.forEach(racks::growBeside);
             racks.growTo(unhindered);
         } else if (unhindered < nodes() && holds.isEmpty()) {
             Hold stop = racks.shrinkTo(unhindered);
@@ -121,8 +121,8 @@ public final class ScalingDecision {
     }
 
     /** The overdue members for which a further node is wanted. */
-    List<NodeId> succeeded() {
-        return succeeded.stream().map(ScalingMember::id).toList();
+    List<NodeId> awaitingSuccessor() {
+        return awaitingSuccessor.stream().map(ScalingMember::id).toList();
     }
 
     RingState ring() {

@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.ring.Replacements.Awaited;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Feature;
@@ -74,6 +75,9 @@ final class AutoReplacement {
             Remedy remedy = new Remedy(Action.REPLACE, needsMachine, "", "kvctl cluster pause");
             return new Choice(remedy, awaiting(member, attempt.next));
         }
+        if (!needsMachine) {
+            return waiting(new Objection("with the staged joins, " + attempt.lacks, "kvctl cluster plan"), false);
+        }
         return withoutSuccessor(member, attempt.lacks);
     }
 
@@ -122,6 +126,9 @@ final class AutoReplacement {
     private Attempt replace(RingState base, NodeId member) {
         Step step = planner.commit(base, scopes.apply(new TreeMap<>(Map.of(member, new StagedChange.Replace(null, false)))));
         if (step instanceof Step.To to) {
+            if (to.next().moves().stream().anyMatch(move -> to.next().isVacant(move.to()))) {
+                return new Attempt(null, "a vacant member would have to take some of its slots");
+            }
             String domain = lostFaultDomain(member, to.next());
             return domain.isEmpty() ? new Attempt(to.next(), "") : new Attempt(null, "it is the last node of " + domain);
         }
@@ -157,15 +164,15 @@ final class AutoReplacement {
         boolean shrinks = ring.statusOf(member) == NodeStatus.NORMAL
                 && joiners().stream().allMatch(this::hasReturned);
         return shrinks && !ring.scaling().isOn()
-                ? next.amend().replacements(next.replacements().awaiting(member)).build()
+                ? next.amend().replacements(next.replacements().awaiting(new Awaited(member, ring.nextNodeNumber()))).build()
                 : next;
     }
 
     /** The next step for the machines that the cluster has replaced, and that are back; null if none is due. */
     @Nullable
     RingState readmission() {
-        List<NodeId> awaited = new ArrayList<>(ring.replacements().awaited());
-        if (awaited.removeIf(removed -> ring.table().members().stream().anyMatch(member -> follows(member.id(), removed)))) {
+        List<Awaited> awaited = new ArrayList<>(ring.replacements().awaited());
+        if (awaited.removeIf(machine -> ring.withDisks().stream().anyMatch(member -> isOn(machine, member)))) {
             return ring.edit().replacements(ring.replacements().withAwaited(awaited)).build();
         }
         boolean due = !joiners().isEmpty()
@@ -177,15 +184,14 @@ final class AutoReplacement {
     }
 
     private boolean hasReturned(NodeId joiner) {
-        return ring.replacements().awaited().stream().anyMatch(removed -> follows(joiner, removed));
+        return ring.replacements().awaited().stream().anyMatch(machine -> isOn(machine, joiner));
     }
 
-    /** Whether the node was admitted later than the removed one, on the same machine. */
-    private boolean follows(NodeId node, NodeId removed) {
+    private boolean isOn(Awaited machine, NodeId node) {
         NodeEntry now = Objects.requireNonNull(ring.node(node));
-        NodeEntry former = ring.node(removed);
+        NodeEntry former = ring.node(machine.removed());
         return former != null
-                && node.compareTo(removed) > 0
+                && node.number() >= machine.firstNumber()
                 && now.placement().host().equals(former.placement().host())
                 && now.placement().datacenter().equals(former.placement().datacenter());
     }

@@ -84,10 +84,18 @@ final class LossChecks {
 
     /** A row has at most one position without its data (rules.md Y4). */
     private @Nullable Objection ofRows(NodeId member) {
-        if (ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)) {
-            return new Objection("the slots of another node are still being restored", TRANSFERS);
-        }
         SlotTable table = ring.table();
+        List<Move> restoring = ring.moves().stream()
+                .filter(move -> move.kind() == Move.MoveKind.RECOVER)
+                .toList();
+        if (restoring.stream().anyMatch(move -> table.owns(member, move.slot()))) {
+            return new Objection(
+                    "the slots of a replaced node cannot be restored without it; start it, or decide yourself",
+                    "kvctl cluster replace " + member);
+        }
+        if (!restoring.isEmpty()) {
+            return new Objection("the slots of a replaced node are still being restored", TRANSFERS);
+        }
         for (NodeId vacant : ring.vacant()) {
             if (!vacant.equals(member)
                     && IntStream.range(0, table.slots())

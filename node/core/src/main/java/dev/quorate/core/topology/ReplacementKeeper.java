@@ -14,7 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,16 +69,8 @@ public final class ReplacementKeeper {
         metrics.gauge(
                 "members_overdue",
                 "Members that have been down for replace-after, and still have their disks",
-                () -> count(outlook -> outlook.isOverdue() && !outlook.isVacant()));
-        metrics.gauge(
-                "members_replacement_waits",
-                "Members that are down or vacant, and that the cluster cannot replace by itself",
-                () -> count(outlook -> outlook.remedy().action() != Action.REPLACE));
+                () -> overdue(health()).filter(member -> !ring().isVacant(member)).count());
         context.ring().onChange((before, now) -> tickIfNeeded());
-    }
-
-    private long count(Predicate<Outlook> which) {
-        return outlooks().stream().filter(which).count();
     }
 
     private RingState ring() {
@@ -125,7 +116,7 @@ public final class ReplacementKeeper {
     }
 
     private void act(Function<NodeId, MemberHealth> health) {
-        List<NodeId> overdue = absent(health).filter(id -> timeLeft(id).isZero()).toList();
+        List<NodeId> overdue = overdue(health).toList();
         if (overdue.isEmpty() && ring().replacements().awaited().isEmpty()) {
             return;
         }
@@ -168,6 +159,10 @@ public final class ReplacementKeeper {
         return Stream.concat(down, ring().vacant().stream());
     }
 
+    private Stream<NodeId> overdue(Function<NodeId, MemberHealth> health) {
+        return absent(health).filter(member -> timeLeft(member).isZero());
+    }
+
     private Duration timeLeft(NodeId member) {
         Duration left = ring().scaling().replaceAfter().minus(downTimes.of(member));
         return left.isNegative() || ring().isVacant(member) ? Duration.ZERO : left;
@@ -175,6 +170,15 @@ public final class ReplacementKeeper {
 
     /** By the count of this node, which is that of the leading voter unless one of them has restarted. */
     public List<Outlook> outlooks() {
+        return outlooks(this::absent);
+    }
+
+    /** Those of the overdue and the vacant members. It needs no plan while a member is only restarting. */
+    public List<Outlook> overdue() {
+        return outlooks(this::overdue);
+    }
+
+    private List<Outlook> outlooks(Function<Function<NodeId, MemberHealth>, Stream<NodeId>> which) {
         if (!ring().scaling().replaces() && ring().vacant().isEmpty()) {
             return List.of();
         }
@@ -183,7 +187,7 @@ public final class ReplacementKeeper {
             remediesOf = ring().version();
         }
         Function<NodeId, MemberHealth> health = health();
-        return absent(health)
+        return which.apply(health)
                 .map(member -> new Outlook(member, ring().isVacant(member), timeLeft(member), remedy(member, health)))
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.function.Predicate;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.MoveReport;
@@ -265,13 +266,24 @@ final class RingHousekeeper {
         }
     }
 
+    /** A vacant member keeps its seat only if no other node can take it: a single voter would be worse than two of three. */
+    private List<NodeId> wantedVoters(RingState ring) {
+        Predicate<NodeId> eligible = node -> ring.voters().contains(node) || proposer.reaches(node);
+        List<NodeId> voters = Changes.votersFor(ring, eligible);
+        if (voters.stream().noneMatch(ring::isVacant)) {
+            return voters;
+        }
+        List<NodeId> withDisks = Changes.votersFor(ring, eligible.and(node -> !ring.isVacant(node)));
+        return withDisks.size() == voters.size() ? withDisks : voters;
+    }
+
     /** The change that follows from the present ring; null if there is none. */
     private @Nullable Change due() {
         RingState ring = keeper.state();
         if (!ring.newVoters().isEmpty()) {
             return Changes.seatVoters();
         }
-        List<NodeId> voters = Changes.votersFor(ring, node -> ring.voters().contains(node) || proposer.reaches(node));
+        List<NodeId> voters = wantedVoters(ring);
         SortedSet<NodeId> reached = new TreeSet<>(voters);
         reached.removeIf(voter -> !proposer.mayVote(voter));
         boolean possible = Proposer.isMajority(voters, reached);
