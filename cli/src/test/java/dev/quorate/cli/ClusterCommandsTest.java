@@ -203,6 +203,21 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aPlanWithoutRoomIsCommittedOnlyWithTheOption() {
+        node.lacksRoom = true;
+        kvctl("cluster", "weight", "n2", "2");
+        assertThat(kvctl("cluster", "plan").err())
+                .contains("next: add nodes or make room", "commit plan2 --wait --ignore-disk-limit");
+        assertThat(json(kvctl("cluster", "plan", "-o", "json")).get("overfills"))
+                .hasToString("[{\"node\":\"n2\",\"peakBytes\":900,\"diskBytes\":1000}]");
+        assertThat(kvctl("cluster", "commit").err()).contains("n2 has no room");
+        assertThat(kvctl("cluster", "commit", "plan2", "--ignore-disk-limit").exitCode())
+                .isZero();
+        kvctl("cluster", "weight", "n2", "3");
+        assertThat(kvctl("cluster", "commit", "--ignore-disk-limit").exitCode()).isZero();
+    }
+
+    @Test
     void commitWaitsUntilNothingMoves() {
         kvctl("cluster", "weight", "n2", "2");
         Run run = kvctl("cluster", "commit", "--wait", "-o", "json");

@@ -88,6 +88,9 @@ final class FakeAdmin implements AutoCloseable {
 
     volatile boolean hasAddressOfFirst;
 
+    /** Whether plans would fill the disk of n2. */
+    volatile boolean lacksRoom;
+
     /** The next answers to GetNodeStatus. After them, the node answers as a release below level 7. */
     final Queue<GetNodeStatusResponse> statuses = new ConcurrentLinkedQueue<>();
 
@@ -256,6 +259,9 @@ final class FakeAdmin implements AutoCloseable {
                         .setBytesPerSlot(3 << 19)
                         .setMillis(65_000)
                         .addWarnings("rows have 2 owners, 3 are wanted");
+                if (lacksRoom) {
+                    plan.addOverfillsBuilder().setNode("n2").setPeakBytes(900).setDiskBytes(1000);
+                }
                 if (!request.getExplain().isEmpty()) {
                     plan.addExplanation("slot 1, place 1: n1 gives it to n2");
                 }
@@ -285,6 +291,10 @@ final class FakeAdmin implements AutoCloseable {
         public void commitPlan(CommitPlanRequest request, StreamObserver<CommitPlanResponse> answer) {
             if (!request.getPlanId().equals(planId())) {
                 refuse(answer, Code.ABORTED, "PLAN_STALE", "The plan would do something else by now.");
+                return;
+            }
+            if (lacksRoom && !request.getIgnoreDiskLimit()) {
+                refuse(answer, Code.FAILED_PRECONDITION, "CHANGE_REFUSED", "n2 has no room.");
                 return;
             }
             staged.clear();

@@ -32,11 +32,6 @@ final class PlanCheck {
         }
         Map<String, Member> seen = new TreeMap<>();
         look.cluster().getMembersList().forEach(member -> seen.put(member.getId(), member));
-        boolean shrinks = plan.getNodesList().stream()
-                .anyMatch(node -> node.getStatusBefore() == MemberStatus.MEMBER_STATUS_NORMAL
-                        && asked.stream()
-                                .anyMatch(change ->
-                                        change.hasLeave() && change.getNode().equals(node.getId())));
         for (GetPlanResponse.Node node : plan.getNodesList()) {
             Member member = seen.get(node.getId());
             if (member == null || member.getStatus() != node.getStatusBefore()) {
@@ -46,12 +41,28 @@ final class PlanCheck {
             if (joins && asked.stream().noneMatch(change -> change.getNode().equals(node.getId()))) {
                 return Optional.of("the plan would give slots to " + node.getId() + " too");
             }
-            long disk = member.getWork().getDiskBytes();
-            if (shrinks && node.getSlotsIn() > 0 && disk > 0 && node.getPeakBytes() > FULLEST_DISK * disk) {
-                return Optional.of(node.getId() + " would hold " + Quantities.bytes(node.getPeakBytes())
-                        + ", more than 85 % of its " + Quantities.bytes(disk));
-            }
         }
-        return Optional.empty();
+        List<GetPlanResponse.Overfill> overfills =
+                plan.getChecksDisks() ? plan.getOverfillsList() : overfillsOfFormerRelease(plan, seen);
+        return overfills.stream()
+                .findFirst()
+                .map(full -> full.getNode() + " would hold " + Quantities.bytes(full.getPeakBytes())
+                        + ", more than 85 % of its " + Quantities.bytes(full.getDiskBytes()));
+    }
+
+    /** A node of release 1.1.0 or earlier would commit any plan. */
+    private static List<GetPlanResponse.Overfill> overfillsOfFormerRelease(
+            GetPlanResponse plan, Map<String, Member> members) {
+        return plan.getNodesList().stream()
+                .filter(node -> node.getSlotsIn() > 0)
+                .map(node -> GetPlanResponse.Overfill.newBuilder()
+                        .setNode(node.getId())
+                        .setPeakBytes(node.getPeakBytes())
+                        .setDiskBytes(members.getOrDefault(node.getId(), Member.getDefaultInstance())
+                                .getWork()
+                                .getDiskBytes())
+                        .build())
+                .filter(node -> node.getDiskBytes() > 0 && node.getPeakBytes() > FULLEST_DISK * node.getDiskBytes())
+                .toList();
     }
 }

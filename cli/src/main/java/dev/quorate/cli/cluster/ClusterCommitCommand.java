@@ -47,6 +47,12 @@ public final class ClusterCommitCommand extends KvctlCommand {
             description = "With --wait: the longest wait. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
+    @Option(
+            names = "--ignore-disk-limit",
+            description = "Commit even if a node would then hold more than 85 percent of what its disk can store."
+                    + " A full node refuses puts.")
+    private boolean ignoreDiskLimit;
+
     @Mixin
     private Confirmation confirmation;
 
@@ -58,7 +64,7 @@ public final class ClusterCommitCommand extends KvctlCommand {
             if (chosen == null) {
                 GetPlanResponse plan = current(admin);
                 confirm(plan);
-                ClusterChanges.Committed current = ClusterChanges.commitCurrent(admin, plan);
+                ClusterChanges.Committed current = ClusterChanges.commitCurrent(admin, plan, ignoreDiskLimit);
                 chosen = current.plan().getPlanId();
                 committed = current.answer();
             } else {
@@ -68,7 +74,7 @@ public final class ClusterCommitCommand extends KvctlCommand {
                         confirm(plan);
                     }
                 }
-                committed = ClusterChanges.commit(admin, chosen);
+                committed = ClusterChanges.commit(admin, chosen, ignoreDiskLimit);
             }
             say("committed in ring " + ClusterChanges.ring(committed.getRingVersion()) + ": " + committed.getMoves()
                     + (committed.getMoves() == 1 ? " move" : " moves"));

@@ -53,7 +53,12 @@ public final class ClusterPlanCommand extends KvctlCommand {
         printPlan(plan);
         plan.getWarningsList().forEach(warning -> say("warning: " + warning));
         say(ClusterChanges.summary(plan));
-        say("next: kvctl cluster commit " + plan.getPlanId() + " --wait");
+        String commit = "kvctl cluster commit " + plan.getPlanId() + " --wait";
+        say(
+                plan.getOverfillsCount() == 0
+                        ? "next: " + commit
+                        : "next: add nodes or make room, and plan again; or accept the risk of full disks: " + commit
+                                + " --ignore-disk-limit");
         return ExitCode.OK;
     }
 
@@ -118,6 +123,7 @@ public final class ClusterPlanCommand extends KvctlCommand {
         json.add("moves", Json.array(plan.getMovesList(), ChangeJson::of));
         json.addProperty("fewestMoves", plan.getFewestMoves());
         json.add("warnings", Json.strings(plan.getWarningsList()));
+        json.add("overfills", Json.array(plan.getOverfillsList(), ClusterPlanCommand::json));
         json.addProperty("bytesPerSlot", plan.getBytesPerSlot());
         json.addProperty("millis", plan.getMillis());
         json.addProperty("imbalanceBefore", ClusterChanges.imbalance(plan, false));
@@ -147,6 +153,14 @@ public final class ClusterPlanCommand extends KvctlCommand {
         json.addProperty("bytesAfter", node.getBytesAfter());
         json.addProperty("peakBytes", node.getPeakBytes());
         json.addProperty("because", node.getBecause());
+        return json;
+    }
+
+    private static JsonObject json(GetPlanResponse.Overfill overfill) {
+        JsonObject json = new JsonObject();
+        json.addProperty("node", overfill.getNode());
+        json.addProperty("peakBytes", overfill.getPeakBytes());
+        json.addProperty("diskBytes", overfill.getDiskBytes());
         return json;
     }
 

@@ -58,9 +58,11 @@ public final class ClusterChanges {
         return admin.call(stubs -> stubs.cluster().getPlan(request));
     }
 
-    public static CommitPlanResponse commit(AdminConnection admin, String planId) {
-        CommitPlanRequest request =
-                CommitPlanRequest.newBuilder().setPlanId(planId).build();
+    public static CommitPlanResponse commit(AdminConnection admin, String planId, boolean ignoreDiskLimit) {
+        CommitPlanRequest request = CommitPlanRequest.newBuilder()
+                .setPlanId(planId)
+                .setIgnoreDiskLimit(ignoreDiskLimit)
+                .build();
         return admin.change(stubs -> stubs.cluster().commitPlan(request));
     }
 
@@ -90,10 +92,14 @@ public final class ClusterChanges {
      * {@link #lastingEffects}, which the caller has not seen.
      */
     public static Committed commitCurrent(AdminConnection admin, GetPlanResponse made) {
+        return commitCurrent(admin, made, false);
+    }
+
+    public static Committed commitCurrent(AdminConnection admin, GetPlanResponse made, boolean ignoreDiskLimit) {
         GetPlanResponse plan = made;
         for (int attempt = 1; ; attempt++) {
             try {
-                return new Committed(plan, commit(admin, plan.getPlanId()));
+                return new Committed(plan, commit(admin, plan.getPlanId(), ignoreDiskLimit));
             } catch (CommandFailure refused) {
                 GetPlanResponse now = plan(admin, "");
                 boolean stale = refused.exitCode() == ExitCode.PRECONDITION

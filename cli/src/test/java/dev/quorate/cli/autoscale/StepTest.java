@@ -268,6 +268,12 @@ class StepTest {
         assertThat(PlanCheck.objection(look, List.of(leave), plan)).isEmpty();
         assertThat(PlanCheck.objection(look, List.of(), plan)).contains("a change of n4 was staged meanwhile");
 
+        GetPlanResponse.Builder checked = plan.toBuilder().setChecksDisks(true);
+        checked.addOverfillsBuilder().setNode("n2").setPeakBytes(900).setDiskBytes(1000);
+        assertThat(PlanCheck.objection(look, List.of(leave), checked.build()))
+                .contains("n2 would hold 900 B, more than 85 % of its 1000 B");
+
+        // A node of release 1.1.0 does not check the disks itself.
         GetClusterResponse.Builder small = look.cluster().toBuilder();
         small.getMembersBuilder(0).getWorkBuilder().setDiskBytes(1000);
         GetPlanResponse.Builder full = plan.toBuilder();

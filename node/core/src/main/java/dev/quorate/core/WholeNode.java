@@ -16,6 +16,7 @@ import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -26,6 +27,7 @@ import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashSpans;
 import dev.quorate.core.storage.ShardEntries;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
@@ -121,9 +123,18 @@ public final class WholeNode implements NodeServices {
         topology.admit(newcomer, this::isDown, timeout, done);
     }
 
-    /** The staged changes and these, with what gossip says about the nodes that join. */
+    /** The staged changes and these, with what gossip says about the members and their disks. This node's own disk is measured now. */
     public PlanScope planScope(SortedMap<NodeId, StagedChange> beside) {
-        return new PlanScope(beside, this::isDown);
+        SortedMap<NodeId, PlanScope.DiskUse> disks = new TreeMap<>();
+        for (MemberView member : membership.members()) {
+            Work work = member.work();
+            if (work != null) {
+                disks.put(member.node(), new PlanScope.DiskUse(work.usedMiB() << 20, work.diskMiB() << 20, false));
+            }
+        }
+        Storage.Space own = node.storage().space();
+        disks.put(node.self(), new PlanScope.DiskUse(own.usedBytes(), own.limitBytes(), true));
+        return new PlanScope(beside, this::isDown, disks);
     }
 
     private boolean isDown(NodeId id) {

@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transfer that may be running goes on, so that its copied data is not wasted. The moves planned after it are
  * planned again from the row that it will lead to. Three kinds are cancelled: those to a node that is leaving or dead,
- * those of slots that have lost another owner, and those that wait for a node that is down. The last kind is planned again behind all others, since a slot
+ * those of slots that have lost another owner, and those that wait for a node that is down. The last kind would hold up later moves, since a slot
  * has one move at a time. Recovery comes first, and no row may contain a node twice.
+ *
+ * <p>A node that is down keeps its slots and gets no others. The moves that need it nevertheless come last.
  */
 final class PlanDraft {
     /** A replica to move, without its cost. */
@@ -60,8 +62,10 @@ final class PlanDraft {
     /** The growth that the plan begins; null if it raises no replicas. */
     final @Nullable Growth begins;
 
+    /** The members that are down, also those that the plan removes. */
     final SortedSet<NodeId> down;
-    private final List<Bucket> buckets;
+
+    final List<Bucket> buckets;
     private @Nullable SlotPlan target;
 
     private PlanDraft(RingState ring, List<Bucket> buckets, PlanScope scope) {
@@ -142,7 +146,7 @@ final class PlanDraft {
         after.values().forEach(edit::node);
         changes.keySet().forEach(edit::unstage);
         dropped.forEach(edit::cancel);
-        BucketCatalog catalog = FeedRestarts.restarted(ring.buckets(), ring.version(), this::losesAllOwners);
+        BucketCatalog catalog = FeedRestarts.restarted(ring.buckets(), ring.version(), new Survivors(this)::noneLeft);
         edit.buckets(catalog);
         if (begins != null) {
             edit.stage(StagedReplicas.NONE)
@@ -178,6 +182,11 @@ final class PlanDraft {
             NodeEntry successor = by == null ? null : after.get(by);
             if (by != null && (successor == null || successor.status() != NodeStatus.NORMAL)) {
                 return impossible(by + " cannot replace " + replace.getKey() + ": it will own no slots itself");
+            }
+            if (by != null && down.contains(by)) {
+                return Rejection.of(Rejection.Reason.CHANGE_NOT_APPLICABLE)
+                        .with("node", by)
+                        .with("because", "it is down; start it, or replace " + replace.getKey() + " without --by");
             }
         }
         if (!removed.isEmpty() && !(keepsMajority(ring.voters()) && keepsMajority(ring.newVoters()))) {
@@ -247,11 +256,12 @@ final class PlanDraft {
         try {
             SlotTable start = SlotTable.of(table.epoch(), table.log2Slots(), allMembers(), wanted);
             plan = begins != null || ring.growth().isUnderWay()
-                    ? SlotAllocator.fill(start, owners, GrowthPlanning.widthAfter(ring))
+                    ? SlotAllocator.fill(start, owners, down, GrowthPlanning.widthAfter(ring))
                     : SlotAllocator.plan(
                             start,
                             members(NodeStatus.NORMAL, NodeStatus.DRAINING),
                             draining,
+                            down,
                             table.width(),
                             ring.allows(Feature.DATACENTERS_APART));
         } catch (IllegalArgumentException contradiction) {
@@ -270,7 +280,7 @@ final class PlanDraft {
         if (steps.isEmpty() && changes.isEmpty()) {
             return Rejection.of(Rejection.Reason.NOTHING_STAGED);
         }
-        countSurvivors(ring.growth().withBothQuorums(buckets));
+        shortOfSurvivors.putAll(new Survivors(this).shortSlots());
         return null;
     }
 
@@ -355,8 +365,10 @@ final class PlanDraft {
                 Move begun = ring.currentMove(slot);
                 if (begun != null
                         && begun.kind() == Move.MoveKind.MOVE
-                        && begun.from().equals(row.get(position))) {
+                        && begun.from().equals(row.get(position))
+                        && (replace.unsafe() || !down.contains(begun.to()))) {
                     // This node may hold the only copy of writes that it acknowledged together with the dead owner.
+                    // With enough survivors it does not, so the slot need not wait for it while it is down.
                     successor = begun.to();
                 }
                 if (successor != null && mayStand(successor, rows.get(slot), position)) {
@@ -429,51 +441,5 @@ final class PlanDraft {
     private void addGrowStep(int slot, int position) {
         List<NodeId> row = rowsAfter.get(slot);
         steps.add(new DraftStep(Move.MoveKind.GROW, slot, position, row.get(0), row.get(position), false));
-    }
-
-    private void countSurvivors(List<Bucket> buckets) {
-        for (DraftStep step : steps) {
-            if (step.kind == Move.MoveKind.RECOVER && !step.unsafe && isShort(step, buckets)) {
-                shortOfSurvivors.merge(step.from, 1, Integer::sum);
-            }
-        }
-    }
-
-    private boolean isShort(DraftStep step, List<Bucket> buckets) {
-        for (Bucket bucket : buckets) {
-            if (step.position < bucket.n() && survivors(step, bucket.n()) < bucket.fence()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean losesAllOwners(Bucket bucket) {
-        return steps.stream()
-                .anyMatch(step -> step.kind == Move.MoveKind.RECOVER
-                        && step.position < bucket.n()
-                        && survivors(step, bucket.n()) == 0);
-    }
-
-    /** Owners that have all acknowledged writes: those that stay and are not recovering themselves. */
-    private int survivors(DraftStep step, int n) {
-        List<NodeId> row = ring.table().owners(step.slot);
-        int survivors = 0;
-        for (int position = 0; position < Math.min(n, row.size()); position++) {
-            NodeId owner = row.get(position);
-            if (position != step.position && !removed.containsKey(owner) && !isRecovering(step.slot, owner)) {
-                survivors++;
-            }
-        }
-        return survivors;
-    }
-
-    private boolean isRecovering(int slot, NodeId owner) {
-        for (Move move : ring.movesOf(slot)) {
-            if (move.kind() == Move.MoveKind.RECOVER && move.to().equals(owner)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

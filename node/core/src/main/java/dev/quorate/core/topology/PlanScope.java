@@ -14,14 +14,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which changes a plan carries out: the staged ones and those of the request, without the joins of nodes that are down. Slots that are planned for such
- * a node would wait for it, and so would later moves of the same slots to living nodes.
+ * a node would wait for it, and so would later moves of the same slots to living nodes. The scope also has all that a plan needs to know beside the ring.
  *
  * @param beside changes that are not staged; each takes the place of a staged one of its node
  * @param isDown whether the members agree that one of them does not run
+ * @param disks of the members whose sizes are known
  */
-public record PlanScope(SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown) {
+public record PlanScope(
+        SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown, SortedMap<NodeId, DiskUse> disks) {
     /** All staged changes, and no others. */
     public static final PlanScope STAGED = new PlanScope(Collections.emptySortedMap(), node -> false);
+
+    /**
+     * How full a member is.
+     *
+     * @param limitBytes the most that it can store; 0 if unknown
+     * @param isCurrent false for an announcement, which has the least use within the setting join-after
+     */
+    public record DiskUse(long usedBytes, long limitBytes, boolean isCurrent) {}
+
+    /** A scope that knows no disks, so that every node has room. */
+    public PlanScope(SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown) {
+        this(beside, isDown, Collections.emptySortedMap());
+    }
+
+    /** For an operator who overrides the limit of the disks. The id of the plan stays the same. */
+    public PlanScope ignoringDisks() {
+        return new PlanScope(beside, isDown);
+    }
 
     /** Why a change of the request cannot be made to this ring; null if all can. */
     @Nullable

@@ -15,6 +15,7 @@ import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -54,7 +55,7 @@ final class Planner {
     PlanOutcome plan(RingState ring, PlanScope scope, IntToLongFunction slotBytes, long bytesPerSecond) {
         PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
         if (result instanceof PlanDraft.Drafting.Drafted drafted) {
-            return new PlanOutcome.Planned(new Account(drafted.draft(), slotBytes, bytesPerSecond).plan());
+            return new PlanOutcome.Planned(new Account(drafted.draft(), scope, slotBytes, bytesPerSecond).plan());
         }
         return new PlanOutcome.NoPlan(((PlanDraft.Drafting.Impossible) result).rejection());
     }
@@ -80,8 +81,14 @@ final class Planner {
                         .with("would_be", Long.toHexString(draft.id())));
             }
             if (!draft.shortOfSurvivors.isEmpty()) {
-                return new Step.Not(
-                        Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString()));
+                Rejection tooFew =
+                        Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString());
+                List<NodeId> missed = new Survivors(draft).missed();
+                return new Step.Not(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
+            }
+            List<RingPlan.Overfill> overfills = DiskRoom.overfills(draft, scope.disks());
+            if (!overfills.isEmpty()) {
+                return new Step.Not(new Rejection(Reason.NO_ROOM, RingPlan.Overfill.details(overfills)));
             }
             return new Step.To(draft.commit());
         };
@@ -115,6 +122,7 @@ final class Planner {
     private final class Account {
         private final PlanDraft draft;
         private final RingState ring;
+        private final List<RingPlan.Overfill> overfills;
         private final IntToLongFunction slotBytes;
         private final long bytesPerSecond;
         private final SortedMap<NodeId, NodeTally> tallies = new TreeMap<>();
@@ -131,9 +139,10 @@ final class Planner {
             private long bytesSent;
         }
 
-        Account(PlanDraft draft, IntToLongFunction slotBytes, long bytesPerSecond) {
+        Account(PlanDraft draft, PlanScope scope, IntToLongFunction slotBytes, long bytesPerSecond) {
             this.draft = draft;
             this.ring = draft.ring;
+            this.overfills = DiskRoom.overfills(draft, scope.disks());
             this.slotBytes = slotBytes;
             this.bytesPerSecond = Math.max(1, bytesPerSecond);
         }
@@ -174,6 +183,7 @@ final class Planner {
                     bytes,
                     estimate(),
                     warnings(),
+                    overfills,
                     draft.begins);
         }
 
@@ -208,13 +218,12 @@ final class Planner {
                                     a.from(), a.to(), a.slots() + b.slots(), a.bytes() + b.bytes()));
         }
 
+        /** The first owner that stays, and that runs if any does. */
         private NodeId survivor(PlanDraft.DraftStep step) {
-            for (NodeId owner : ring.table().owners(step.slot())) {
-                if (!draft.removed.containsKey(owner)) {
-                    return owner;
-                }
-            }
-            return step.from();
+            return ring.table().owners(step.slot()).stream()
+                    .filter(owner -> !draft.removed.containsKey(owner))
+                    .min(Comparator.comparing(draft.down::contains))
+                    .orElse(step.from());
         }
 
         private Duration estimate() {
@@ -230,6 +239,8 @@ final class Planner {
 
         private List<RingPlan.NodeShare> shares() {
             List<RingPlan.NodeShare> shares = new ArrayList<>();
+            boolean sparesAny =
+                    draft.members(NodeStatus.NORMAL).stream().anyMatch(member -> draft.down.contains(member.id()));
             for (NodeEntry entry : draft.after.values()) {
                 NodeEntry before = ring.node(entry.id());
                 NodeStatus statusBefore = before == null ? entry.status() : before.status();
@@ -238,6 +249,7 @@ final class Planner {
                 }
                 NodeTally tally = tally(entry.id());
                 int slotsBefore = ring.table().slotsOf(entry.id());
+                int slotsAfter = slotsBefore - tally.gives + tally.gets;
                 int target = draft.target().targets().getOrDefault(entry.id(), 0);
                 shares.add(new RingPlan.NodeShare(
                         entry.id(),
@@ -245,14 +257,14 @@ final class Planner {
                         entry.status(),
                         entry.placement().weight(),
                         slotsBefore,
-                        slotsBefore - tally.gives + tally.gets,
+                        slotsAfter,
                         target,
                         tally.gives,
                         tally.gets,
                         tally.bytesHeld,
                         tally.bytesHeld - tally.bytesGiven + tally.bytesGot,
                         tally.bytesHeld + tally.bytesGot,
-                        because(entry, tally, slotsBefore, target)));
+                        because(entry, tally, slotsBefore, sparesAny ? slotsAfter : target)));
             }
             return shares;
         }
@@ -268,6 +280,12 @@ final class Planner {
             }
             if (entry.status() == NodeStatus.DRAINING || entry.status() == NodeStatus.LEFT) {
                 return (own.isEmpty() ? "is leaving" : own) + "; moves all its slots to other nodes";
+            }
+            if (draft.down.contains(entry.id())) {
+                return (own.isEmpty() ? "" : own + "; ")
+                        + (tally.gives == 0 && tally.gets == 0
+                                ? "is down, and keeps its slots"
+                                : "is down, but no other node can take its part in these moves");
             }
             if (tally.gives == 0 && tally.gets == 0) {
                 return own.isEmpty() ? "keeps its slots" : own + "; keeps its slots";
@@ -339,18 +357,23 @@ final class Planner {
             warnAboutShares(warnings, owners, width);
             warnings.addAll(GrowthPlanning.warnings(draft, buckets(ring)));
             warnings.addAll(DatacenterWarnings.of(draft, buckets(draft.ring)));
-            draft.shortOfSurvivors.forEach(
-                    (node, slots) -> warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.TOO_FEW_SURVIVORS)
-                            .with("node", node)
-                            .with("slots", slots)));
+            List<NodeId> missed = new Survivors(draft).missed();
+            draft.shortOfSurvivors.forEach((node, slots) -> {
+                RingPlan.Warning tooFew = RingPlan.Warning.of(RingPlan.Warning.Concern.TOO_FEW_SURVIVORS)
+                        .with("node", node)
+                        .with("slots", slots);
+                warnings.add(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
+            });
             draft.removed.forEach((node, replace) -> {
                 if (replace.unsafe()) {
                     warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.UNSAFE_RECOVERY)
                             .with("node", node));
                 }
             });
-            if (!draft.leftOut.isEmpty()) {
-                warnings.add(RingPlan.Warning.leftOut(draft.leftOut));
+            warnings.addAll(DownWarnings.of(draft));
+            if (!overfills.isEmpty()) {
+                warnings.add(
+                        new RingPlan.Warning(RingPlan.Warning.Concern.NO_ROOM, RingPlan.Overfill.details(overfills)));
             }
             if (!draft.dropped.isEmpty()) {
                 warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.MOVES_DROPPED)

@@ -43,9 +43,11 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         PLAN_IMPOSSIBLE,
         /**
          * A dead node's slots have too few other owners to be sure that no acknowledged write is missed, and the change was not staged as
-         * unsafe. With W=1 there are always too few.
+         * unsafe. With W=1 there are always too few. Owners that are down do not count, and "down" names them.
          */
         TOO_FEW_SURVIVORS,
+        /** The plan would take "nodes" beyond 85 % of their disks. The "fullest" of them would hold "peak_mib" of "disk_mib". */
+        NO_ROOM,
         /** Removing these nodes would leave no majority of the voters. Other nodes have to become voters first. */
         VOTERS_NEEDED,
         /** Transfers have to finish, or to be cancelled, first. */

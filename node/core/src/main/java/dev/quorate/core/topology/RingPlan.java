@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param traffic bytes that go from node to node, by the new moves only
  * @param estimated time, for the node with the most work: its moves, and its bytes at the given rate
  * @param warnings facts to check before committing
+ * @param overfills receivers without room, the fullest first; a commit is refused for them
  * @param growth that the plan begins; null if it raises no replicas
  */
 public record RingPlan(
@@ -44,6 +45,7 @@ public record RingPlan(
         long bytes,
         Duration estimated,
         List<Warning> warnings,
+        List<Overfill> overfills,
         @Nullable Growth growth) {
     public RingPlan {
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
@@ -53,6 +55,7 @@ public record RingPlan(
         nodes = List.copyOf(nodes);
         traffic = List.copyOf(traffic);
         warnings = List.copyOf(warnings);
+        overfills = List.copyOf(overfills);
     }
 
     /** A replica of a slot that would move. */
@@ -89,6 +92,25 @@ public record RingPlan(
      * send.
      */
     public record Traffic(NodeId from, NodeId to, int slots, long bytes) {}
+
+    /** A node that the plan would take beyond {@link #LIMIT_PERCENT} of the most that it can store. */
+    public record Overfill(NodeId node, long peakBytes, long diskBytes) {
+        /** The rest is left for the writes during the moves, and for the error of the estimate. */
+        public static final int LIMIT_PERCENT = 85;
+
+        /** The details of a warning or a rejection: all nodes, and the numbers of the first. */
+        static SortedMap<String, String> details(List<Overfill> overfills) {
+            Overfill fullest = overfills.get(0);
+            return Warning.of(Warning.Concern.NO_ROOM)
+                    .with(
+                            "nodes",
+                            overfills.stream().map(Overfill::node).sorted().toList())
+                    .with("fullest", fullest.node)
+                    .with("peak_mib", Math.round(fullest.peakBytes / (double) (1 << 20)))
+                    .with("disk_mib", Math.round(fullest.diskBytes / (double) (1 << 20)))
+                    .details();
+        }
+    }
 
     /** A fact to check before committing. */
     public record Warning(Concern kind, SortedMap<String, String> details) {
@@ -131,7 +153,13 @@ public record RingPlan(
             /** Raising the replicas takes no slot from any node, so a later plan has to even out the shares. */
             SHARES_STAY_UNEVEN,
             /** Nodes that wait to join are down, so the plan gives them nothing. */
-            JOINING_NODE_DOWN
+            JOINING_NODE_DOWN,
+            /** Nodes that are down neither get nor give slots, so a later plan has to even out the shares. */
+            DOWN_NODES_KEEP_SLOTS,
+            /** Moves need nodes that are down: as the only possible receivers, or as sources. */
+            MOVES_WAIT,
+            /** Receivers would be fuller than {@link Overfill#LIMIT_PERCENT}: commit refuses, unless the operator overrides that. */
+            NO_ROOM
         }
 
         public Warning {

@@ -8,6 +8,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
+import dev.quorate.core.topology.RingPlan;
 import dev.quorate.server.access.Denial;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -236,7 +237,13 @@ public final class StatusMapping {
                         + ". Nothing was changed: add more nodes, or let fewer nodes leave.");
             case TOO_FEW_SURVIVORS ->
                 refused("Too few other owners are left to guarantee that no acknowledged write is lost" + why
-                        + ". Nothing was changed: start them again, or stage the replacement as unsafe.");
+                        + ". Nothing was changed: start " + d.or("down", "them")
+                        + " again, or stage the replacement as unsafe.");
+            case NO_ROOM ->
+                refused(
+                        "Nothing was changed, because " + lackOfRoom(rejection.details())
+                                + ". Add nodes to the plan, enlarge the disks or storage.map, or delete data. To accept the"
+                                + " risk of full disks, run 'kvctl cluster commit --ignore-disk-limit' with a kvctl later than 1.1.0.");
             case VOTERS_NEEDED ->
                 refused("Without these nodes, no majority of the voters would be left" + why
                         + ". Nothing was changed: remove fewer nodes at a time.");
@@ -293,6 +300,14 @@ public final class StatusMapping {
         return status(form, reasonOf(rejection.reason()), metadata);
     }
 
+    /** A clause for the details of a plan's warning or rejection {@code NO_ROOM}. */
+    public static String lackOfRoom(SortedMap<String, String> details) {
+        Details d = new Details(details);
+        return "the plan would fill more than " + RingPlan.Overfill.LIMIT_PERCENT + " % of the disk of "
+                + d.or("nodes", "a node") + d.in("; ", "fullest", "") + d.in(" would hold about ", "peak_mib", " MiB")
+                + d.in(" of at most ", "disk_mib", " MiB");
+    }
+
     private static String adviceOnVoters(Details d) {
         String unable = d.in(
                         " These voters run, but have yet to load or recover their votes, see 'kvctl cluster status': ",
@@ -331,6 +346,7 @@ public final class StatusMapping {
                     NOTHING_STAGED,
                     PLAN_IMPOSSIBLE,
                     TOO_FEW_SURVIVORS,
+                    NO_ROOM,
                     VOTERS_NEEDED,
                     MOVES_UNDER_WAY,
                     MOVE_NOT_UNDER_WAY,

@@ -44,6 +44,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -117,6 +118,48 @@ class ElasticTest {
                 .until(() -> cluster(nodes, number).getMoves() == 0
                         && cluster(nodes, number).getMembersList().stream()
                                 .noneMatch(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_DRAINING));
+    }
+
+    @Test
+    void aPlanThatWouldFillADiskIsCommittedOnlyWithAnOverride() throws Exception {
+        try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 4, "replication: {maxRecord: 40KiB}\n")) {
+            String small = "map: 8MiB, flushAfter: 1s";
+            nodes.startAll(number -> number == 1 ? nodes.yaml(1).replace("map: 64MiB", small) : nodes.yaml(number));
+            nodes.awaitReady();
+            // Three quarters of these 7 MiB fit on n1, and all of them do not leave it enough room.
+            Random random = new Random(1);
+            for (int i = 0; i < 224; i++) {
+                byte[] value = new byte[32 << 10];
+                random.nextBytes(value);
+                PutRequest put = PutRequest.newBuilder()
+                        .setKey(key(i))
+                        .setValue(ByteString.copyFrom(value))
+                        .build();
+                outlast(() -> nodes.kv(1).put(put));
+            }
+            admin(nodes, 1).pauseTransfers(PauseTransfersRequest.getDefaultInstance());
+            StagedChange leave = StagedChange.newBuilder()
+                    .setNode("n4")
+                    .setLeave(StagedChange.Leave.getDefaultInstance())
+                    .build();
+            GetPlanResponse plan = awaitNodes("the data is flushed")
+                    .until(
+                            () -> admin(nodes, 1)
+                                    .getPlan(GetPlanRequest.newBuilder()
+                                            .addChanges(leave)
+                                            .build()),
+                            shown -> shown.getOverfillsCount() > 0);
+            assertThat(plan.getChecksDisks()).isTrue();
+            assertThat(plan.getWarningsList()).anyMatch(warning -> warning.contains("85 % of the disk of n1"));
+
+            CommitPlanRequest.Builder commit =
+                    CommitPlanRequest.newBuilder().setPlanId(plan.getPlanId()).addChanges(leave);
+            assertThat(catchThrowableOfType(
+                            StatusRuntimeException.class, () -> admin(nodes, 1).commitPlan(commit.build())))
+                    .hasMessageContainingAll("FAILED_PRECONDITION", "would hold about", "--ignore-disk-limit");
+            commit.setIgnoreDiskLimit(true);
+            assertThat(admin(nodes, 1).commitPlan(commit.build()).getMoves()).isEqualTo(48);
+        }
     }
 
     @Test

@@ -28,6 +28,9 @@ public final class TestStorage implements Storage {
 
     public boolean flushing;
 
+    /** The sizes that the storage reports. */
+    public Space space = new Space(0, 0);
+
     private final Map<Map.Entry<Table, Bytes>, Bytes> presets = new HashMap<>();
 
     private final SimWorld world;
@@ -313,6 +316,11 @@ public final class TestStorage implements Storage {
     @Override
     public long largestBatchBytes() {
         return largestBatchBytes;
+    }
+
+    @Override
+    public Space space() {
+        return space;
     }
 
     @Override

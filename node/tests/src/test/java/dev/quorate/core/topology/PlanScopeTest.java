@@ -36,14 +36,16 @@ final class PlanScopeTest {
 
     @Test
     void movesOfANodeThatIsDownGoLastUnlessTheirReceiversMayHaveTheLastCopy() {
+        NodeId down = new NodeId(1);
         world.admit(1, "r0");
+        world.make(Changes.stage(down, new StagedChange.Leave()));
         world.commit();
         world.admit(1, "r0");
-        NodeId down = new NodeId(1);
         PlanScope scope = new PlanScope(new TreeMap<>(), down::equals);
 
         RingPlan plan = plan(scope);
-        assertThat(plan.pinned()).isNotEmpty().extracting(Move::from).doesNotContain(down);
+        assertThat(plan.dropped()).extracting(Move::from).contains(down);
+        assertThat(plan.pinned()).extracting(Move::from).doesNotContain(down);
         assertThat(plan.moves().stream().map(move -> move.from().equals(down)))
                 .contains(true, false)
                 .isSorted();

@@ -14,6 +14,7 @@ import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 
@@ -67,16 +68,31 @@ final class PlanWorld {
     }
 
     RingPlan plan() {
-        PlanOutcome outcome = planner.plan(ring, PlanScope.STAGED, slot -> 1000 + slot, 1000);
+        return plan(PlanScope.STAGED);
+    }
+
+    RingPlan plan(PlanScope scope) {
+        PlanOutcome outcome = planner.plan(ring, scope, slot -> 1000 + slot, 1000);
         return outcome.match(plan -> plan, rejection -> {
             throw new AssertionError("no plan: " + rejection);
         });
     }
 
     RingPlan commit() {
-        RingPlan plan = plan();
-        make(planner.commit(plan.planId(), PlanScope.STAGED));
+        return commit(PlanScope.STAGED);
+    }
+
+    RingPlan commit(PlanScope scope) {
+        RingPlan plan = plan(scope);
+        make(planner.commit(plan.planId(), scope));
         return plan;
+    }
+
+    /** Why the present plan cannot be committed; empty if it can. Changes nothing. */
+    Optional<Rejection> refusal(PlanScope scope) {
+        return planner.commit(plan(scope).planId(), scope).on(ring) instanceof Change.Step.Not not
+                ? Optional.of(not.rejection())
+                : Optional.empty();
     }
 
     void finish(Move move) {

@@ -381,7 +381,8 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .build();
         PlanScope scope = scope(request.getChangesList(), observer);
         if (scope != null) {
-            topology.commit(planId, scope, Answers.patience(), Answers.onceCommitted(observer, response));
+            PlanScope heeded = request.getIgnoreDiskLimit() ? scope.ignoringDisks() : scope;
+            topology.commit(planId, heeded, Answers.patience(), Answers.onceCommitted(observer, response));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.RingPlan;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.server.grpc.StatusMapping;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -29,6 +30,7 @@ final class PlanCodec {
                 .setFewestMoves(fewestMoves(plan))
                 .setBytesPerSlot(bytesPerSlot)
                 .setBytes(plan.bytes())
+                .setChecksDisks(true)
                 .setMillis(bytesPerSlot == 0 ? -1 : plan.estimated().toMillis());
         plan.changes().forEach((node, change) -> response.addChanges(ChangeCodec.staged(node, change)));
         for (RingPlan.NodeShare share : plan.nodes()) {
@@ -62,6 +64,12 @@ final class PlanCodec {
                     .setFrom(move.from().toString())
                     .setTo(move.to().toString()));
         }
+        for (RingPlan.Overfill overfill : plan.overfills()) {
+            response.addOverfills(GetPlanResponse.Overfill.newBuilder()
+                    .setNode(overfill.node().toString())
+                    .setPeakBytes(overfill.peakBytes())
+                    .setDiskBytes(overfill.diskBytes()));
+        }
         plan.pinned().forEach(move -> response.addPinned(ChangeCodec.move(move)));
         plan.dropped().forEach(move -> response.addDropped(ChangeCodec.move(move)));
         plan.warnings().forEach(warning -> response.addWarnings(words(warning)));
@@ -76,6 +84,7 @@ final class PlanCodec {
         return GetPlanResponse.newBuilder()
                 .setRingVersion(ring.version().packed())
                 .setMillis(-1)
+                .setChecksDisks(true)
                 .addAllWarnings(leftOut.isEmpty() ? List.of() : List.of(words(RingPlan.Warning.leftOut(leftOut))))
                 .build();
     }
@@ -84,7 +93,7 @@ final class PlanCodec {
     private static int fewestMoves(RingPlan plan) {
         int fewest = 0;
         for (RingPlan.NodeShare share : plan.nodes()) {
-            fewest += Math.max(0, share.target() - share.slotsBefore());
+            fewest += Math.max(0, Math.min(share.target(), share.slotsAfter()) - share.slotsBefore());
         }
         return fewest;
     }
@@ -140,7 +149,14 @@ final class PlanCodec {
             case SHARE_OFF_WEIGHT -> "a node would get clearly more or less data than its weight says";
             case TOO_FEW_SURVIVORS ->
                 "too few other owners of a dead node's slots are left to guarantee that no acknowledged write is lost: commit"
-                        + " refuses this plan, unless the replacement is staged as unsafe";
+                        + " refuses this plan, unless the replacement is staged as unsafe"
+                        + (warning.details().containsKey("down") ? " or the owners that are down run again" : "");
+            case NO_ROOM ->
+                StatusMapping.lackOfRoom(warning.details())
+                        + ": commit refuses this plan, unless it is given --ignore-disk-limit";
+            case DOWN_NODES_KEEP_SLOTS ->
+                "nodes that are down keep their slots: when they are back, plan and commit again to even out the shares";
+            case MOVES_WAIT -> "moves need nodes that are down, and wait until these are back or replaced";
             case UNSAFE_RECOVERY -> "acknowledged writes that only the dead node has will be lost";
             case MOVES_DROPPED ->
                 "transfers under way are cancelled; the data that they copied is copied again or deleted";
@@ -171,6 +187,9 @@ final class PlanCodec {
             case FEW_SLOTS_PER_NODE ->
                 "nodes own so few slots that their shares cannot be equal: see 'kvctl cluster split'";
         };
+        if (warning.kind() == RingPlan.Warning.Concern.NO_ROOM) {
+            return what;
+        }
         StringJoiner details = new StringJoiner(", ", " (", ")").setEmptyValue("");
         warning.details().forEach((name, value) -> details.add(name + " " + value));
         return what + details;
