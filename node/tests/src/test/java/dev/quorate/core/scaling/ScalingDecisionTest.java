@@ -3,6 +3,8 @@ package dev.quorate.core.scaling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Feature;
@@ -146,6 +148,16 @@ final class ScalingDecisionTest {
             case "recovering" -> move(Move.MoveKind.RECOVER);
             default -> work.put(2, new Work(demand, demand, demand, 0, 0, 0, 0, 0, 0, true));
         }
+    }
+
+    /** The three running nodes do the work of three and a half, and the one that is down counts as a node too. */
+    @Test
+    @WithMistakes
+    void theSlotsOfANodeThatIsDownNeedMoreNodes() {
+        cluster(4, steady(700));
+        down.put(4, Duration.ofHours(1));
+        assertThat(decision().wanted()).isEqualTo(5);
+        assertThat(Planted.with("NO_STAND_INS", () -> decision().wanted())).isEqualTo(4);
     }
 
     @Test

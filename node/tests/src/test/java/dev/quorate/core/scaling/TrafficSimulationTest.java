@@ -75,14 +75,6 @@ final class TrafficSimulationTest {
 
     @Test
     @WithMistakes
-    void theSlotsOfANodeThatIsDownNeedMoreNodes() {
-        Outcome outcome = Planted.with(
-                "NO_STAND_INS", () -> run("no stand-ins", 1, TrafficSimulationTest::wave, week -> week.deaths = true));
-        assertThat(outcome.lateMinutes()).isGreaterThan(5);
-    }
-
-    @Test
-    @WithMistakes
     void stepsOfAFifthSaveChanges() {
         Outcome with = run("wave", 1, TrafficSimulationTest::wave, week -> {});
         Outcome without = Planted.with(
