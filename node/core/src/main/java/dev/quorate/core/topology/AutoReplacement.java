@@ -135,7 +135,7 @@ final class AutoReplacement {
         Rejection why = ((Step.Not) step).rejection();
         return new Attempt(
                 null,
-                why.reason().name().equals("NO_ROOM")
+                why.reason() == Rejection.Reason.NO_ROOM
                         ? "the other nodes have no room for its data"
                         : why.details().getOrDefault("because", "the plan is refused as " + why.reason()));
     }

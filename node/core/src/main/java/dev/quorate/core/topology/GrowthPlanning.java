@@ -75,6 +75,11 @@ final class GrowthPlanning {
             return GrowthChanges.refused("replicas cannot be raised while "
                     + ring.moves().size() + " moves are left; wait for them with 'kvctl cluster transfers --watch'");
         }
+        if (!ring.vacant().isEmpty()) {
+            NodeId vacant = ring.vacant().get(0);
+            return GrowthChanges.refused("replicas cannot be raised while " + vacant
+                    + " is vacant; start its machine, or run 'kvctl cluster replace " + vacant + "'");
+        }
         for (Member leaving : draft.members(NodeStatus.DRAINING)) {
             if (ring.table().slotsOf(leaving.id()) > 0) {
                 return GrowthChanges.refused("replicas cannot be raised while " + leaving.id()

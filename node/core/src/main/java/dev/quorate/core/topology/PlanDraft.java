@@ -75,7 +75,7 @@ final class PlanDraft {
         this.changes = scope.changes(ring);
         this.leftOut = scope.leftOut(ring);
         this.down = new TreeSet<>(
-                ring.active().stream().map(NodeEntry::id).filter(scope.isDown()).toList());
+                ring.active().stream().map(NodeEntry::id).filter(scope.isDown().or(ring::isVacant)).toList());
     }
 
     /** The result of drafting. */
@@ -198,12 +198,12 @@ final class PlanDraft {
         return null;
     }
 
-    /** Removed nodes vote no more. They can be replaced as voters only while a majority is left. */
+    /** Removed nodes and vacant ones vote no more. They can be replaced as voters only while a majority is left. */
     private boolean keepsMajority(List<NodeId> voters) {
         int left = 0;
         for (NodeId voter : voters) {
             NodeEntry entry = after.get(voter);
-            left += entry != null && entry.status().isActive() ? 1 : 0;
+            left += entry != null && entry.status().isActive() && !entry.isVacant() ? 1 : 0;
         }
         return voters.isEmpty() || 2 * left > voters.size();
     }

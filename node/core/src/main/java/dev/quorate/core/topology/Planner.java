@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.OptionalLong;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
@@ -62,36 +63,35 @@ final class Planner {
 
     /** Commits the plan that the scope leads to, which no operator has seen. */
     Step commit(RingState ring, PlanScope scope) {
-        PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
-        return result instanceof PlanDraft.Drafting.Drafted drafted
-                ? commit(drafted.draft().id(), scope).on(ring)
-                : new Step.Not(((PlanDraft.Drafting.Impossible) result).rejection());
+        return commit(ring, scope, OptionalLong.empty());
     }
 
     Change commit(long planId, PlanScope scope) {
-        return ring -> {
-            PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
-            if (result instanceof PlanDraft.Drafting.Impossible impossible) {
-                return new Step.Not(impossible.rejection());
-            }
-            PlanDraft draft = ((PlanDraft.Drafting.Drafted) result).draft();
-            if (draft.id() != planId) {
-                return new Step.Not(Rejection.of(Reason.PLAN_STALE)
-                        .with("plan", Long.toHexString(planId))
-                        .with("would_be", Long.toHexString(draft.id())));
-            }
-            if (!draft.shortOfSurvivors.isEmpty()) {
-                Rejection tooFew =
-                        Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString());
-                List<NodeId> missed = new Survivors(draft).missed();
-                return new Step.Not(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
-            }
-            List<RingPlan.Overfill> overfills = DiskRoom.overfills(draft, scope.disks());
-            if (!overfills.isEmpty()) {
-                return new Step.Not(new Rejection(Reason.NO_ROOM, RingPlan.Overfill.details(overfills)));
-            }
-            return new Step.To(draft.commit());
-        };
+        return ring -> commit(ring, scope, OptionalLong.of(planId));
+    }
+
+    private Step commit(RingState ring, PlanScope scope, OptionalLong planId) {
+        PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
+        if (result instanceof PlanDraft.Drafting.Impossible impossible) {
+            return new Step.Not(impossible.rejection());
+        }
+        PlanDraft draft = ((PlanDraft.Drafting.Drafted) result).draft();
+        if (planId.isPresent() && draft.id() != planId.getAsLong()) {
+            return new Step.Not(Rejection.of(Reason.PLAN_STALE)
+                    .with("plan", Long.toHexString(planId.getAsLong()))
+                    .with("would_be", Long.toHexString(draft.id())));
+        }
+        if (!draft.shortOfSurvivors.isEmpty()) {
+            Rejection tooFew =
+                    Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString());
+            List<NodeId> missed = new Survivors(draft).missed();
+            return new Step.Not(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
+        }
+        List<RingPlan.Overfill> overfills = DiskRoom.overfills(draft, scope.disks());
+        if (!overfills.isEmpty()) {
+            return new Step.Not(new Rejection(Reason.NO_ROOM, RingPlan.Overfill.details(overfills)));
+        }
+        return new Step.To(draft.commit());
     }
 
     /**

@@ -1,0 +1,390 @@
+package dev.quorate.core.topology;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.peer.Work.Condition;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingEdit;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
+import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.topology.AutoReplacement.Choice;
+import dev.quorate.core.topology.Change.Step;
+import dev.quorate.core.topology.MemberHealth.Liveness;
+import dev.quorate.core.topology.Outlook.Action;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What the leading voter does about n3, which is overdue. */
+class AutoReplacementTest {
+    private static final NodeId DEAD = new NodeId(3);
+    private static final NodeId OTHER = new NodeId(2);
+    private static final MemberHealth DOWN = new MemberHealth(Liveness.DOWN, 1, null);
+
+    private final Map<NodeId, MemberHealth> health = new HashMap<>();
+    private final SortedMap<NodeId, PlanScope.DiskUse> disks = new TreeMap<>();
+    private Planner planner = planner(2, 2);
+    private RingState ring;
+
+    @Test
+    void theOthersTakeItsSlotsIfTheyHaveHostsAndRoom() {
+        cluster(4);
+
+        Choice choice = choice();
+
+        assertThat(choice.remedy().action()).isEqualTo(Action.REPLACE);
+        assertThat(choice.remedy().needsMachine()).isFalse();
+        assertThat(choice.next().version()).isEqualTo(ring.version().next());
+        assertThat(choice.next().statusOf(DEAD)).isEqualTo(NodeStatus.REMOVED);
+        assertThat(choice.next().moves()).isNotEmpty().noneMatch(Move::unsafe);
+    }
+
+    @Test
+    void threeHostsWaitForAMachineWhileTheirDisksHaveRoom() {
+        cluster(3);
+
+        assertThat(choice().remedy()).satisfies(remedy -> {
+            assertThat(remedy.action()).isEqualTo(Action.WAIT);
+            assertThat(remedy.needsMachine()).isTrue();
+            assertThat(remedy.reason()).contains("3 owners on different hosts");
+        });
+    }
+
+    @Test
+    void aFillingDiskMakesItVacant() {
+        cluster(3);
+        health.put(OTHER, alive(Condition.FILLING));
+
+        RingState next = choice().next();
+
+        assertThat(next.vacant()).containsExactly(DEAD);
+        assertThat(next.withDisks()).containsExactly(new NodeId(1), OTHER);
+        assertThat(next.hasReplaced(DEAD, "disk of m3")).isTrue();
+        assertThat(next.withDisk(NodeEntry.NO_DISK)).isNull();
+        for (int slot = 0; slot < ring.table().slots(); slot++) {
+            assertThat(next.table().owners(slot)).isEqualTo(ring.table().owners(slot));
+            assertThat(next.rowEpoch(slot)).isEqualTo(next.version().epoch());
+        }
+    }
+
+    @Test
+    void othersWithoutRoomNeedAMachineToo() {
+        cluster(4);
+        ring.withDisks().forEach(node -> disks.put(node, new PlanScope.DiskUse(75L << 30, 100L << 30, false)));
+        assertThat(choice().remedy().reason()).contains("no room");
+        assertThat(choice().remedy().needsMachine()).isTrue();
+
+        health.put(OTHER, alive(Condition.FILLING));
+        assertThat(choice().remedy().action()).isEqualTo(Action.VACATE);
+    }
+
+    @Test
+    void theLastNodeOfANeededRackIsReplacedOnlyByAMachineThere() {
+        cluster("a", "b", "c", "a", "b");
+        assertThat(choice().remedy().reason()).contains("the last node of rack c");
+
+        admit("m6", "c");
+        assertThat(choice().remedy().action()).isEqualTo(Action.REPLACE);
+    }
+
+    @Test
+    void aRackIsNotNeededIfEnoughOthersRemain() {
+        cluster("a", "b", "c", "d");
+
+        assertThat(choice().remedy().action()).isEqualTo(Action.REPLACE);
+    }
+
+    /** The controller would release the machine if the need for it ended with its admission. */
+    @Test
+    void aNewMachineJoinsTogetherWithTheReplacementAndIsNeededUntilThen() {
+        cluster(3);
+        NodeId joiner = admit("m4", "r");
+        health.put(joiner, new MemberHealth(Liveness.ALIVE, 1, null));
+        assertThat(choice().remedy().reason()).isEqualTo("n4 is about to join");
+        assertThat(choice().remedy().needsMachine()).isTrue();
+
+        health.put(joiner, alive(Condition.SOUND));
+        assertThat(choice().remedy().needsMachine()).isTrue();
+        RingState next = choice().next();
+
+        assertThat(next.withDisks()).containsExactly(new NodeId(1), OTHER, joiner);
+        assertThat(next.replacements().awaited()).isEmpty();
+    }
+
+    @Test
+    void aVacantMemberIsReplacedWhenAMachineComes() {
+        cluster(3);
+        ring = Admissions.vacate(ring, DEAD);
+        health.put(OTHER, alive(Condition.FILLING));
+        assertThat(choice().next()).isNull();
+
+        admit("m4", "r");
+
+        assertThat(choice().next().vacant()).isEmpty();
+    }
+
+    /** Each is a state in which a cluster of that size would otherwise act. */
+    enum Doubt {
+        PAUSED(4, "transfers are paused", test -> test.change(edit -> edit.paused(true))),
+        STAGED(4, "changes are staged", test -> test.change(edit -> edit.stage(OTHER, new StagedChange.Weight(2)))),
+        Y2_WRITES_TO_ONE_NODE_ARE_IGNORED(3, "R=3 and W=1", test -> test.planner = planner(3, 1)),
+        READS_OF_ONE_NODE(3, "R=1 and W=3", test -> test.planner = planner(1, 3)),
+        Y3_OTHER_DOWN_NODES_ARE_IGNORED(3, "n1 is down too", test -> test.health.put(new NodeId(1), DOWN)),
+        Y3_RECOVERING_NODES_ARE_IGNORED(
+                4, "n1 is recovering", test -> test.health.put(new NodeId(1), alive(Condition.RECOVERING))),
+        RESTARTED(4, "n1 is not known", test -> test.health.put(new NodeId(1), new MemberHealth(Liveness.ALIVE, 1, null))),
+        UNREACHABLE(4, "n1 is not known", test -> test.health.put(new NodeId(1), MemberHealth.UNKNOWN)),
+        Y4_RESTORED_SLOTS_ARE_IGNORED(6, "the slots of a replaced node", test -> test.plan(Move.MoveKind.RECOVER)),
+        Y4_VACANT_MEMBERS_ARE_IGNORED(3, "shares slots with n1", test -> test.vacate(new NodeId(1))),
+        MOVING(4, "1 transfers", test -> {
+            test.ring.withDisks().forEach(node -> test.disks.put(node, new PlanScope.DiskUse(84L << 30, 100L << 30, false)));
+            test.plan(Move.MoveKind.MOVE);
+        });
+
+        final int nodes;
+        final String reason;
+        final Consumer<AutoReplacementTest> cause;
+
+        Doubt(int nodes, String reason, Consumer<AutoReplacementTest> cause) {
+            this.nodes = nodes;
+            this.reason = reason;
+            this.cause = cause;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void inDoubtItWaitsAndSaysWhy(Doubt doubt) {
+        cluster(doubt.nodes);
+        health.put(OTHER, alive(Condition.FILLING));
+        assertThat(choice().next()).isNotNull();
+
+        doubt.cause.accept(this);
+
+        assertThat(choice().next()).isNull();
+        assertThat(choice().remedy().reason()).contains(doubt.reason);
+        assertThat(AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring))
+                .as("an operator's command")
+                .isInstanceOfSatisfying(
+                        Step.Not.class,
+                        not -> assertThat(not.rejection().details().get("because")).contains(doubt.reason));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "Y.*")
+    @WithMistakes
+    void aMissingCheckIsCaught(Doubt doubt) {
+        assertThatThrownBy(() -> Planted.during(doubt.name(), () -> inDoubtItWaitsAndSaysWhy(doubt)))
+                .hasMessageContainingAll("expected", "null");
+    }
+
+    @Test
+    void anOperatorMayVacateOnlyAMemberThatIsDown() {
+        cluster(3);
+
+        assertThat(AutoReplacement.vacate(OTHER, this::healthOf, planner).on(ring)).isInstanceOf(Step.Not.class);
+        ring = ((Step.To) AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring)).next();
+
+        assertThat(ring.vacant()).containsExactly(DEAD);
+        assertThat(AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring)).isEqualTo(Step.Done.INSTANCE);
+    }
+
+    @Test
+    void aDiskThatComesAndGoesChangesTheMembersForACollection() {
+        cluster(3);
+        vacate(DEAD);
+        RingState first = ring;
+
+        assertThat(admit("m3", "r")).isEqualTo(DEAD);
+        assertThat(ring.vacant()).isEmpty();
+        assertThat(ring.admitsSuccessor(DEAD)).as("it is fenced (rules.md A18)").isTrue();
+        vacate(DEAD);
+
+        assertThat(ring.withDisks()).isEqualTo(first.withDisks());
+        assertThat(ring.admitted()).as("rules.md G9").isEqualTo(first.admitted() + 2);
+    }
+
+    @Test
+    @WithMistakes
+    void anUncountedDiskIsCaught() {
+        assertThatThrownBy(() -> Planted.during(
+                        "G9_DISKS_OF_VACANT_MEMBERS_ARE_NOT_COUNTED",
+                        this::aDiskThatComesAndGoesChangesTheMembersForACollection))
+                .hasMessageContaining("rules.md G9");
+    }
+
+    @Test
+    void aVacantMemberDoesNotHoldUpTheNextDiskOfAnother() {
+        cluster(4);
+        vacate(DEAD);
+        health.put(OTHER, DOWN);
+
+        assertThat(admit("m2", "r")).isEqualTo(OTHER);
+    }
+
+    @Test
+    void plansCountAVacantMemberAsNeitherSurvivorNorVoter() {
+        cluster(5);
+        vacate(DEAD);
+        StagedChange unsafe = new StagedChange.Replace(null, true);
+
+        assertThat(refusalOf(new NodeId(4), new StagedChange.Replace(null, false)))
+                .isEqualTo(Rejection.Reason.TOO_FEW_SURVIVORS);
+        assertThat(ring.voters()).contains(OTHER, DEAD);
+        assertThat(refusalOf(OTHER, unsafe)).isEqualTo(Rejection.Reason.VOTERS_NEEDED);
+    }
+
+    private Rejection.Reason refusalOf(NodeId node, StagedChange change) {
+        PlanScope scope = new PlanScope(new TreeMap<>(Map.of(node, change)), id -> false);
+        return ((Step.Not) planner.commit(ring, scope)).rejection().reason();
+    }
+
+    @Test
+    void replicasAreNotRaisedWhileAMemberIsVacant() {
+        cluster(6);
+        vacate(DEAD);
+        ring = ((Step.To) GrowthChanges.stageRing(5).on(ring)).next();
+
+        assertThat(planner.commit(ring, PlanScope.STAGED).toString()).contains("while n3 is vacant");
+    }
+
+    @Test
+    void aReplacedMachineThatReturnsJoinsWithoutACommand() {
+        cluster(4);
+        ring = choice().next();
+        NodeId returned = admit("m3", "r");
+        assertThat(judge().readmission()).as("while slots are restored").isNull();
+        change(edit -> {
+            ring.moves().forEach(edit::finish);
+            return edit;
+        });
+
+        ring = judge().readmission();
+        assertThat(ring.statusOf(returned)).isEqualTo(NodeStatus.NORMAL);
+        assertThat(ring.moves()).isNotEmpty();
+
+        ring = judge().readmission();
+        assertThat(ring.replacements().awaited()).isEmpty();
+        assertThat(judge().readmission()).isNull();
+    }
+
+    @Test
+    void theJoinOfAnyOtherMachineIsLeftToTheOperator() {
+        cluster(4);
+        ring = choice().next();
+        change(edit -> {
+            ring.moves().forEach(edit::finish);
+            return edit;
+        });
+
+        admit("m9", "r");
+
+        assertThat(judge().readmission()).isNull();
+    }
+
+    @Test
+    void aControllerDecidesByItselfWhichMachinesJoin() {
+        cluster(4);
+        change(edit -> edit.scaling(new ScalingSettings(
+                3, 9, 0, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0, Duration.ofHours(2))));
+
+        assertThat(choice().next().replacements().awaited()).isEmpty();
+    }
+
+    private static Planner planner(int r, int w) {
+        return new Planner(List.of(new Bucket(
+                "default",
+                1,
+                3,
+                r,
+                w,
+                Bucket.BlindWrites.OVERWRITE_SEEN,
+                Mode.STRICT,
+                Mode.SLOPPY,
+                Bucket.Repair.ASYNC,
+                Bytes.EMPTY)));
+    }
+
+    private static MemberHealth alive(Condition condition) {
+        return new MemberHealth(Liveness.ALIVE, 1, new Work(0, 0, 0, 0, 0, 0, 0, 0, 0, false, condition));
+    }
+
+    private static Newcomer machine(String host, String rack, String disk) {
+        return new Newcomer(disk, 1, "dc1", rack, host, host + ":1", host + ":2", host + ":3");
+    }
+
+    private void cluster(int nodes) {
+        cluster("r".repeat(nodes).split(""));
+    }
+
+    private void cluster(String... racks) {
+        List<NodeEntry> founders = IntStream.rangeClosed(1, racks.length)
+                .mapToObj(number -> {
+                    Newcomer node = machine("m" + number, racks[number - 1], "disk of m" + number);
+                    return node.entry(node.placement(new NodeId(number)), NodeStatus.NORMAL);
+                })
+                .toList();
+        ring = RingState.founding(founders, 3, 5, Feature.LATEST_LEVEL)
+                .scaling(ScalingSettings.DEFAULTS.withReplaceAfter(Duration.ofHours(2)))
+                .build();
+        health.put(DEAD, DOWN);
+    }
+
+    private NodeId admit(String host, String rack) {
+        Change admission = Admissions.admit(machine(host, rack, "new"), id -> healthOf(id).isDown());
+        ring = ((Step.To) admission.on(ring)).next();
+        return ring.withDisk("new").id();
+    }
+
+    private void vacate(NodeId member) {
+        ring = Admissions.vacate(ring, member);
+        health.put(member, DOWN);
+    }
+
+    /** Of a slot between two nodes that run. */
+    private void plan(Move.MoveKind kind) {
+        int slot = IntStream.range(0, ring.table().slots())
+                .filter(each -> ring.table().owns(OTHER, each) && !ring.table().owns(new NodeId(4), each))
+                .findFirst()
+                .orElseThrow();
+        change(edit -> edit.plan(kind, slot, ring.table().owners(slot).indexOf(OTHER), OTHER, new NodeId(4)));
+    }
+
+    private void change(UnaryOperator<RingEdit> change) {
+        ring = change.apply(ring.edit()).build();
+    }
+
+    private MemberHealth healthOf(NodeId member) {
+        return health.getOrDefault(member, alive(Condition.SOUND));
+    }
+
+    private AutoReplacement judge() {
+        return new AutoReplacement(
+                ring, this::healthOf, planner, beside -> new PlanScope(beside, id -> healthOf(id).isDown(), disks));
+    }
+
+    private Choice choice() {
+        return judge().about(DEAD);
+    }
+}
