@@ -56,6 +56,18 @@ class LateSetWritesTest {
         world.cluster.pass(Duration.ofMillis(millis));
     }
 
+    /** So many calls are repeated, as fast as the set allows. */
+    private void repeatCalls(int calls) {
+        for (int call = 0; call < calls; call++) {
+            if (call % RepetitionMarks.MOST_RECENT == 0) {
+                world.skip(RepetitionMarks.RECENT.plusSeconds(1));
+                startMillis = world.replica(world.b).node().clock().wallMillis();
+                pass(600);
+            }
+            world.wrote(world.b, attempt("call" + call, 2, ADD));
+        }
+    }
+
     private void storeOnlyAt(NodeId node, ClientWrite write) {
         world.cluster.lose(message -> message.request() instanceof PeerRequest.Replicate);
         ClientCalls.begun(ClientCalls.write(world.cluster, node, write));
@@ -170,10 +182,7 @@ class LateSetWritesTest {
     void aSetKeepsTheLatestMarksAndNoClientGetsThem() {
         int contextBytes =
                 world.wrote(world.b, attempt("first", 1, ADD)).contextToken().length();
-        pass(600);
-        for (int call = 0; call <= RepetitionMarks.KEPT; call++) {
-            world.wrote(world.b, attempt("call" + call, 2, ADD));
-        }
+        repeatCalls(RepetitionMarks.KEPT + 1);
         pass(100);
 
         for (NodeId owner : List.of(world.a, world.b, world.c)) {
@@ -188,14 +197,60 @@ class LateSetWritesTest {
     }
 
     @Test
+    void theRepetitionsAfterOneFaultDisplaceNoMarkOfTheirOwn() {
+        storeOnlyAt(world.a, attempt("add", 1, ADD));
+        pass(600);
+        Mutation other = new Mutation.SetUpdate(List.of(Bytes.utf8("pen")), List.of());
+        world.without(world.a, () -> {
+            world.wrote(world.b, attempt("add", 2, ADD));
+            world.remove(world.b, "book");
+            pass(500);
+            for (int call = 0; call < RepetitionMarks.KEPT; call++) {
+                ClientCalls.begun(ClientCalls.write(world.cluster, world.b, attempt("call" + call, 3, other)));
+            }
+        });
+
+        assertThat(world.values()).as("the items").containsExactly("pen");
+        assertThat(world.refused(world.b, attempt("more", 3, other)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+        assertThat(world.cluster.node(world.b).count("set_repetitions_refused_total"))
+                .isEqualTo(RepetitionMarks.KEPT - RepetitionMarks.MOST_RECENT + 2);
+        // Neither a call that has its mark nor a first attempt needs room.
+        world.wrote(world.b, attempt("call0", 4, other));
+        world.wrote(world.b, attempt("new", 1, other).within(new AttemptWindow(0, startMillis + 5_000)));
+    }
+
+    @Test
+    void anAddIsWrittenOnceWhileItsCoordinatorHasAllMarks() {
+        pass(600);
+        world.wrote(world.b, attempt("first", 2, ADD));
+        pass(100);
+
+        world.wrote(world.a, attempt("second", 2, ADD));
+
+        assertThat(world.cluster.node(world.a).count("set_adds_rewritten_total"))
+                .isZero();
+    }
+
+    @Test
+    void anAddThatCannotReadTheMarksThatItLacksIsNotAcknowledged() {
+        pass(600);
+        world.without(world.a, () -> world.wrote(world.b, attempt("first", 2, ADD)));
+        world.cluster.lose(message -> message.request() instanceof PeerRequest.Read);
+
+        var add = world.cluster.write(world.a, attempt("second", 2, ADD));
+        pass(5_000);
+
+        assertThat(ClientCalls.failure(add).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+        assertThat(world.cluster.node(world.a).count("set_adds_rewritten_total"))
+                .isOne();
+    }
+
+    @Test
     void marksDoNotMakeASetForgetARemoval() {
         world.add(world.a, "pen");
         world.without(world.a, () -> {
             world.remove(world.b, "pen");
-            pass(600);
-            for (int call = 0; call < RepetitionMarks.KEPT; call++) {
-                world.wrote(world.b, attempt("call" + call, 2, ADD));
-            }
+            repeatCalls(RepetitionMarks.KEPT);
             world.skip(SetRules.REMEMBERED.plusDays(1));
             world.add(world.b, "book");
         });
@@ -223,6 +278,7 @@ class LateSetWritesTest {
                 "N9_A_REPETITION_LEAVES_NO_MARK",
                 "N9_A_MARK_STOPS_NO_ATTEMPT",
                 "N9_THE_WINDOW_OF_A_SET_IS_IGNORED",
+                "N9_RECENT_MARKS_ARE_DISPLACED",
                 "N9_CALLS_ARE_NAMED_BELOW_THEIR_LEVEL"
             })
     @WithMistakes
@@ -231,6 +287,7 @@ class LateSetWritesTest {
             case "N9_A_REPETITION_LEAVES_NO_MARK" -> () -> anAddThatHasNotLeftItsNodeDoesNotBringTheItemBack(false);
             case "N9_A_MARK_STOPS_NO_ATTEMPT" -> this::aRemovalAtANodeWhoseClockStoodStillFindsTheMarkOfItsRepetition;
             case "N9_THE_WINDOW_OF_A_SET_IS_IGNORED" -> this::aLateAddAtANodeThatHasMissedItsRepetitionWritesNothing;
+            case "N9_RECENT_MARKS_ARE_DISPLACED" -> this::theRepetitionsAfterOneFaultDisplaceNoMarkOfTheirOwn;
             default -> this::belowItsLevelASetHasTheFormerFormat;
         };
 

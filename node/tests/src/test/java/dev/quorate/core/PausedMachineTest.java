@@ -9,18 +9,25 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.AttemptWindow;
+import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.ClusterClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose clocks have both stood still acknowledges nothing that it has dated by the old time. */
 class PausedMachineTest {
@@ -66,27 +73,42 @@ class PausedMachineTest {
         assertThat(ClientCalls.values(world.get(world.b, 2, null))).containsExactly("7");
     }
 
-    /** The node builds the attempt of a call that has ended, which supersedes the copy of the item that a later call is adding. */
-    @Test
-    void anAddThatALateAttemptHasSupersededIsNotAcknowledged() {
+    /** The node builds the attempt of a call that has ended, while a later call adds the same item, or just after that. */
+    @ParameterizedTest
+    @CsvSource({"700, false", "700, true", "18000, false", "18000, true"})
+    void aLateAttemptDoesNotTakeTheItemOfALaterAdd(long pauseMillis, boolean addHasEnded) {
         start(BucketType.SET);
         long untilMillis = clock().wallMillis() + 500;
-        long afterPauseMillis = untilMillis + PAUSE.toMillis();
-        pause();
+        long afterPauseMillis = untilMillis + pauseMillis;
+        world.cluster.node(world.a).pauseMachine(Duration.ofMillis(pauseMillis));
         world.without(world.a, () -> {
             world.wrote(world.b, adding("first", new AttemptWindow(untilMillis, afterPauseMillis)));
             world.remove(world.b, "7");
         });
 
         Router router = world.cluster.node(world.a).core().router();
-        var later = router.write(adding("later", new AttemptWindow(0, afterPauseMillis)), null)
+        var later = router.write(adding("later", new AttemptWindow(0, afterPauseMillis + 500)), null)
                 .toCompletableFuture();
+        if (addHasEnded) {
+            world.cluster.deliver();
+            assertThat(later).isCompleted();
+        }
         ClientCalls.begun(router.write(adding("first", new AttemptWindow(0, untilMillis)), null)
                 .toCompletableFuture());
         world.cluster.pass(POLL);
 
-        assertThat(ClientCalls.values(world.get(world.b, 3, null))).isEmpty();
-        assertThat(failure(later).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+        ClientCalls.answer(later);
+        assertThat(ClientCalls.values(world.get(world.b, 3, null)))
+                .as("the items")
+                .containsExactly("7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"N9_AN_OWNER_HIDES_ITS_MARKS", "N9_AN_ADD_IGNORES_MISSED_MARKS"})
+    @WithMistakes
+    void anAddWithoutTheMarksIsCaught(String mistake) {
+        assertThatThrownBy(() -> Planted.during(mistake, () -> aLateAttemptDoesNotTakeTheItemOfALaterAdd(700, false)))
+                .hasMessageContaining("the items");
     }
 
     private ClientWrite adding(String requestId, AttemptWindow window) {
@@ -113,6 +135,114 @@ class PausedMachineTest {
         pause();
 
         assertThat(world.refused(world.a, world.incrementing(1, null)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    /** A put without a TTL, which demands the value of that context, or an absent key if the context is empty. */
+    private ClientWrite conditional(Bytes context) {
+        return new ClientWrite(
+                MergingWorld.TYPED,
+                Bytes.utf8(LifecycleWorld.KEY),
+                Bytes.utf8("new"),
+                context,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                context.isEmpty(),
+                Bytes.EMPTY,
+                1,
+                null,
+                !context.isEmpty(),
+                null);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SIBLINGS", "LINEARIZABLE"})
+    void anExpiredValueRefusesNoCondition(BucketType type) {
+        start(type);
+        world.wrote(world.a, world.writing("held", LIFE));
+        pause();
+
+        assertThat(world.refused(world.a, conditional(Bytes.EMPTY)).kind())
+                .as("the refusal")
+                .isEqualTo(Failure.Kind.NODE_STARTING);
+        world.wrote(world.a, conditional(Bytes.EMPTY));
+    }
+
+    @Test
+    void aCompareAndSetOfAnExpiredValueIsNotAcknowledged() {
+        start(BucketType.LINEARIZABLE);
+        Bytes context = world.wrote(world.a, world.writing("held", LIFE)).contextToken();
+        pause();
+
+        assertThat(world.refused(world.a, conditional(context)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void aCompareAndSetOfALastingValueNeedsNoTime() {
+        start(BucketType.LINEARIZABLE);
+        Bytes context = world.wrote(world.a, world.writing("held", null)).contextToken();
+        pause();
+
+        world.wrote(world.a, conditional(context));
+
+        world.cluster.pass(POLL);
+        assertThat(world.values()).containsExactly("new");
+    }
+
+    private ClientWrite incrementing(boolean ensuresExpiry, int attempt) {
+        return world.writing("", Duration.ofMinutes(1), Bytes.EMPTY, "increment", attempt)
+                .with(new Mutation.Increment(1, ensuresExpiry));
+    }
+
+    /** The second owner has not seen the first attempt, and finds its request id in the state. */
+    private CompletableFuture<Result<ClientAnswer>> repeatedAtAnotherOwner(boolean ensuresExpiry) {
+        ClientCalls.begun(ClientCalls.write(world.cluster, world.a, incrementing(ensuresExpiry, 1)));
+        world.cluster.node(world.a).disconnect();
+        var retry = world.cluster.write(world.b, incrementing(ensuresExpiry, 2));
+        world.cluster.pass(Duration.ofMillis(100));
+        return retry;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noOwnerConfirmsAnIncrementThatHasSetAnEarlyExpiry(boolean ofALastingNumber) {
+        start(BucketType.LINEARIZABLE);
+        if (ofALastingNumber) {
+            world.increment(world.a, 5);
+        }
+        pause();
+
+        assertThat(failure(repeatedAtAnotherOwner(ofALastingNumber)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "5, false", "5, true"})
+    void withoutAPauseAnotherOwnerConfirmsAnIncrement(long before, boolean ensuresExpiry) {
+        start(BucketType.LINEARIZABLE);
+        if (before != 0) {
+            world.wrote(world.a, world.incrementing(before, LIFE));
+        }
+
+        assertThat(ClientCalls.answer(repeatedAtAnotherOwner(ensuresExpiry)).number())
+                .isEqualTo(before + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Z6_A_REFUSED_CONDITION_NEEDS_NO_TIME, the refusal",
+        "Z6_A_MET_CONDITION_NEEDS_NO_TIME, answered",
+        "Z6_A_RETRY_CONFIRMS_AN_EARLY_NUMBER, answered"
+    })
+    @WithMistakes
+    void anAnswerByTheOldTimeIsCaught(String mistake, String message) {
+        Runnable test = switch (mistake) {
+            case "Z6_A_REFUSED_CONDITION_NEEDS_NO_TIME" -> () -> anExpiredValueRefusesNoCondition(BucketType.SIBLINGS);
+            case "Z6_A_MET_CONDITION_NEEDS_NO_TIME" -> this::aCompareAndSetOfAnExpiredValueIsNotAcknowledged;
+            default -> () -> noOwnerConfirmsAnIncrementThatHasSetAnEarlyExpiry(false);
+        };
+
+        assertThatThrownBy(() -> Planted.during(mistake, test)).hasMessageContaining(message);
     }
 
     @ParameterizedTest

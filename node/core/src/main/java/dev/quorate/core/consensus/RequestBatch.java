@@ -38,7 +38,7 @@ final class RequestBatch {
     private static final long ASKING_INTERVAL_NANOS = 50_000_000;
 
     /** The answer that a request gets if its proposal is chosen. */
-    private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result, long timeMillis) {}
+    private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result, long timeMillis, boolean matchedExpiring) {}
 
     /** A changed state that was sent to the owners. */
     private record SentChange(long ballot, List<PlannedAnswer> answers) {}
@@ -293,13 +293,13 @@ final class RequestBatch {
                                     state.expiryMillis(),
                                     () -> local.ownership().owners(key, hash).size());
             if (objection != null) {
-                answers.add(new PlannedAnswer(request, Result.failed(objection), nowMillis));
+                answers.add(new PlannedAnswer(request, Result.failed(objection), nowMillis, false));
                 continue;
             }
             state = current;
             Result<RegisterState> result =
                     registers.transitions.apply(request.operation(), state, last + answers.size() + 1, nowMillis);
-            answers.add(new PlannedAnswer(request, result, nowMillis));
+            answers.add(new PlannedAnswer(request, result, nowMillis, Transitions.matchesExpiring(request.operation(), state)));
             if (result instanceof Result.Answered<RegisterState> applied && applied.answer() != state) {
                 request.changedState();
                 state = applied.answer();
@@ -328,7 +328,7 @@ final class RequestBatch {
     private static void give(List<PlannedAnswer> answers, Report report) {
         for (PlannedAnswer planned : answers) {
             planned.request.answer(planned.result.match(
-                    state -> Result.of(new Chosen(state, report, planned.timeMillis)), Result::<Chosen>failed));
+                    state -> Result.of(new Chosen(state, report, planned.timeMillis, planned.matchedExpiring)), Result::<Chosen>failed));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.ClusterClock;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.RegisterState;
@@ -67,7 +68,7 @@ final class Transitions {
         boolean namesPresentValue = state.isPresent() && expected == state.version();
         if (write.inDoubt() && !namesPresentValue) {
             return write.writer() != RegisterState.NO_WRITER && write.writer() == state.writer()
-                    ? Result.of(confirmed(state, command, nowMillis))
+                    ? confirmed(state, command, nowMillis)
                     : Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
                             .with(Failure.ONLY_EARLIER_ATTEMPTS, true)
                             .with(
@@ -94,14 +95,41 @@ final class Transitions {
 
     /**
      * The state that an earlier attempt has written. The machine of its coordinator may have stood still, and no other owner can tell that from a slow
-     * call. So a life that is over a second short counts from the retry, as after a touch (clocks.md Z6). An increment may have kept an older expiry.
+     * call. So a life that is over a second short counts from the retry, as after a touch (clocks.md Z6). An increment may have kept an older expiry,
+     * which must stay, so its retry fails instead.
      */
-    private RegisterState confirmed(RegisterState state, WriteCommand command, long nowMillis) {
-        if (!state.expires() || command.expirySeconds() != 0 || command.mutation() != null) {
-            return state;
+    private Result<RegisterState> confirmed(RegisterState state, WriteCommand command, long nowMillis) {
+        if (!state.expires() || command.expirySeconds() != 0) {
+            return Result.of(state);
         }
         long wanted = expiryOf(command, nowMillis);
-        return wanted - state.expiryMillis() > ClusterClock.TOLERANCE_MILLIS ? state.withExpiry(wanted) : state;
+        boolean isShort = wanted - state.expiryMillis() > ClusterClock.TOLERANCE_MILLIS;
+        if (!(command.mutation() instanceof Mutation.Increment increment)) {
+            return Result.of(isShort ? state.withExpiry(wanted) : state);
+        }
+        if (isShort && mayHaveSetExpiry(increment, state, nowMillis)) {
+            return Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
+                    .with("node", local.node().self())
+                    .with(
+                            "cause",
+                            "an earlier attempt has counted, but the number expires " + (wanted - state.expiryMillis())
+                                    + " ms before its TTL would end, as after a pause of a machine"));
+        }
+        return Result.of(state);
+    }
+
+    /** A new number equals its amount. Of an older one, only the age of the state tells whether a time that stood still can have dated it. */
+    private static boolean mayHaveSetExpiry(Mutation.Increment increment, RegisterState state, long nowMillis) {
+        long ageMillis = nowMillis - HybridClock.millisOf(state.hybridTime());
+        return state.value().equals(Decimal.text(increment.amount()))
+                || (increment.ensuresExpiry() && ageMillis > ClusterClock.TOLERANCE_MILLIS);
+    }
+
+    /** Whether the operation names the version of a value that expires, so that the clock decides its condition. */
+    static boolean matchesExpiring(RegisterOperation operation, RegisterState state) {
+        return state.expires()
+                && operation instanceof RegisterOperation.WriteValue write
+                && expectedVersion(write.command()) == state.version();
     }
 
     /** 0 if the key must be absent. */

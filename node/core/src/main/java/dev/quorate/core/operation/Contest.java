@@ -6,6 +6,6 @@ public enum Contest {
     UNKNOWN,
     /** It met none. In a report: on more than half of the owners, which no concurrent write can achieve as well (rules.md W2). */
     ALONE,
-    /** An owner holds another value. */
+    /** An owner holds another value, or the mark of a repetition that a set was sent without (rules.md N9). */
     CONTESTED
 }

@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.MoveAttempt;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
@@ -16,6 +17,7 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.version.RepetitionMarks;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.StoredRecord.Hint;
@@ -339,7 +341,7 @@ public final class ReplicaSide {
                                         hash,
                                         merged,
                                         request.object().dots()))
-                                : PeerReply.Replicated.INSTANCE);
+                                : withoutCondition(request, merged));
             } else if (isStale(request, hash)) {
                 // The slot has another owner, which did not get this change from here, so the change does not count.
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.STALE_RING));
@@ -348,6 +350,13 @@ public final class ReplicaSide {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
             }
         });
+    }
+
+    /** The coordinator of a set's write learns whether it has missed the mark of a repetition (rules.md N9). */
+    private static PeerReply withoutCondition(PeerRequest.Replicate request, VersionedObject merged) {
+        boolean missedMark = request.cause() == PeerRequest.Cause.CLIENT
+                && RepetitionMarks.exceed(merged.context(), request.object().context());
+        return missedMark ? new PeerReply.Replicated(Contest.CONTESTED) : PeerReply.Replicated.INSTANCE;
     }
 
     /** A new owner may have copied the slot from here while the request waited (rules.md H3). */

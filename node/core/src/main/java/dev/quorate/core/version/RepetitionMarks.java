@@ -1,5 +1,6 @@
 package dev.quorate.core.version;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.stream.IntStream;
 
@@ -10,6 +11,12 @@ import java.util.stream.IntStream;
 public final class RepetitionMarks {
     /** A set keeps so many, of the latest repetitions. */
     public static final int KEPT = 256;
+
+    /** One fault makes its calls repeat within this time, and their marks must not displace each other. */
+    public static final Duration RECENT = Duration.ofMinutes(1);
+
+    /** A coordinator adds no mark to so many recent ones. The rest of the room is for those that other coordinators add at the same time. */
+    public static final int MOST_RECENT = KEPT / 2;
 
     /** No cluster or node has this number, so marks are the last intervals of a context. */
     private static final int RESERVED = Integer.MAX_VALUE;
@@ -33,6 +40,25 @@ public final class RepetitionMarks {
 
     public static int count(CausalContext context) {
         return context.entriesFromCluster(RESERVED);
+    }
+
+    /** Whether the first context has a mark that the second lacks, or has only for an earlier time. */
+    public static boolean exceed(CausalContext context, CausalContext other) {
+        for (int entry = context.entryCount() - count(context); entry < context.entryCount(); entry++) {
+            Actor call = context.actorOf(entry);
+            if (context.highest(call) > other.highest(call)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the call may leave its mark without endangering a recent one. */
+    public static boolean hasRoomFor(CausalContext context, long call, int nowSeconds) {
+        long recent = IntStream.range(context.entryCount() - count(context), context.entryCount())
+                .filter(entry -> nowSeconds - context.secondsOf(entry) <= RECENT.toSeconds())
+                .count();
+        return recent < MOST_RECENT || lastVoidTime(context, call) >= 0;
     }
 
     /**

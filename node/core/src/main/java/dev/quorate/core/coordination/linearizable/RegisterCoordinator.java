@@ -4,6 +4,7 @@ import dev.quorate.core.consensus.Chosen;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.coordination.read.ReadCoordinator;
+import dev.quorate.core.coordination.request.DatedAnswers;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.coordination.write.RequestLedger;
 import dev.quorate.core.fitness.OwnerRanking;
@@ -53,6 +54,7 @@ public final class RegisterCoordinator {
     private final Forwarder forwarder;
     private final OwnerRanking ranking;
     private final RequestLedger ledger;
+    private final DatedAnswers dated;
 
     public RegisterCoordinator(
             LocalReplica local,
@@ -62,13 +64,15 @@ public final class RegisterCoordinator {
             ValueCompression compression,
             Forwarder forwarder,
             OwnerRanking ranking,
-            RequestLedger ledger) {
+            RequestLedger ledger,
+            DatedAnswers dated) {
         this.local = local;
         this.node = local.node();
         this.registers = new Registers(local, rescue, capacity, compression, ranking, reads::reachableInOrder);
         this.forwarder = forwarder;
         this.ranking = ranking;
         this.ledger = ledger;
+        this.dated = dated;
     }
 
     /** Whether the key is in a linearizable bucket. */
@@ -312,13 +316,15 @@ public final class RegisterCoordinator {
             boolean inDoubt,
             Duration timeout,
             Consumer<Result<WriteAnswer>> done) {
+        Consumer<Result<Chosen>> answer = result -> done.accept(
+                result.match(chosen -> Result.of(writeAnswer(command, chosen)), Result::<WriteAnswer>failed));
         registers.submit(
                 new RegisterOperation.WriteValue(command, writer, inDoubt),
                 command.key(),
                 hash,
                 timeout,
-                result -> done.accept(
-                        result.match(chosen -> Result.of(writeAnswer(command, chosen)), Result::<WriteAnswer>failed)));
+                // The answer to a write that expires is withheld whatever its condition.
+                command.expires() ? answer : dated.ofApplied(Chosen::matchedExpiring, answer));
     }
 
     private static Result<GetAnswer> getAnswer(Result<Chosen> result) {

@@ -60,24 +60,39 @@ public final class DatedAnswers {
 
     /** Call when the write begins. A retry would only confirm the expiry of the first attempt, so the failure is one that no SDK repeats. */
     public Consumer<Result<WriteAnswer>> ofWrite(WriteCommand command, Consumer<Result<WriteAnswer>> done) {
+        boolean mayHaveCondition = command.isConditional() || (command.seen() != null && !command.carried());
+        Consumer<Result<WriteAnswer>> then = mayHaveCondition ? ofCondition(done) : done;
         if (command.expires()) {
-            return checking(answer -> true, Failure.Kind.OUTCOME_UNKNOWN, done);
-        }
-        if (command.window() != null && command.mutation() instanceof Mutation.SetUpdate) {
-            // A late attempt of another call may have superseded its items, and will be voided. A repetition adds them
-            // again (rules.md N9).
-            return checking(answer -> true, Failure.Kind.QUORUM_NOT_MET, done);
+            return ofApplied(answer -> true, then);
         }
         // An increment keeps the expiry of its number, which may have passed.
         return command.mutation() instanceof Mutation.Increment
-                ? checking(answer -> answer.expiryMillis() != 0, Failure.Kind.OUTCOME_UNKNOWN, done)
-                : done;
+                ? ofApplied(answer -> answer.expiryMillis() != 0, then)
+                : then;
+    }
+
+    /** The value that has refused a condition may have expired. Nothing was written, so the client asks again. */
+    private Consumer<Result<WriteAnswer>> ofCondition(Consumer<Result<WriteAnswer>> done) {
+        return withholding(
+                result -> result.match(answer -> false, failure -> failure.kind() == Failure.Kind.PRECONDITION_FAILED),
+                Failure.Kind.NODE_STARTING,
+                done);
+    }
+
+    /** Call when a write begins whose result says whether it has relied on the time. */
+    public <A> Consumer<Result<A>> ofApplied(Predicate<A> isDated, Consumer<Result<A>> done) {
+        return checking(isDated, Failure.Kind.OUTCOME_UNKNOWN, done);
     }
 
     private <A> Consumer<Result<A>> checking(Predicate<A> isDated, Failure.Kind otherwise, Consumer<Result<A>> done) {
+        return withholding(result -> result.match(isDated::test, failure -> false), otherwise, done);
+    }
+
+    private <A> Consumer<Result<A>> withholding(
+            Predicate<Result<A>> isDated, Failure.Kind otherwise, Consumer<Result<A>> done) {
         long leapsAtStart = clock.leaps();
         return result -> {
-            if (isUndisputed(leapsAtStart) || !result.match(isDated::test, failure -> false)) {
+            if (isUndisputed(leapsAtStart) || !isDated.test(result)) {
                 done.accept(result);
             } else if (clock.leaps() != leapsAtStart) {
                 done.accept(Result.failed(failure(otherwise)));
@@ -96,7 +111,9 @@ public final class DatedAnswers {
     /** Counts a failure. */
     public Failure failure(Failure.Kind kind) {
         failed.increment();
-        String consequence = kind == Failure.Kind.OUTCOME_UNKNOWN ? ", so the value may expire too early" : "";
+        String consequence = kind == Failure.Kind.OUTCOME_UNKNOWN
+                ? ", so the value may expire too early, or may have replaced an expired one"
+                : "";
         return Failure.of(kind)
                 .with("node", node.self())
                 .with("cause", "its time was behind that of its peers, as after a pause of its machine" + consequence);

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes a plain write replace the earlier writes that its coordinator had missed. If the write reached W without being
  * alone on a majority of the owners, this class reads a majority and, if that holds another sibling, writes once more
- * with a new dot that supersedes it (rules.md O3 to O7). Confined to the event loop.
+ * with a new dot that supersedes it (rules.md O3 to O7). It also makes the second copy of an add that has missed a mark (N9).
+ * Confined to the event loop.
  */
 final class Rewrites {
     /**
@@ -51,6 +52,7 @@ final class Rewrites {
     private final Metrics.Counter rewritten;
     private final Metrics.Counter unconfirmed;
     private final Metrics.Counter deletesFailed;
+    private final Metrics.Counter addsRewritten;
 
     Rewrites(WriteCoordinator coordinator, LocalReplica local, ReadCoordinator reads) {
         this.coordinator = coordinator;
@@ -64,6 +66,27 @@ final class Rewrites {
                 "Plain writes that may have left an older value: read or rewrite impossible");
         this.deletesFailed = metrics.counter(
                 "plain_deletes_failed_total", "Plain deletes with an unknown outcome: a value may remain");
+        this.addsRewritten = metrics.counter(
+                "set_adds_rewritten_total", "Adds made a second time: their coordinator had missed a repetition");
+    }
+
+    /**
+     * A node that has the first copy of the items without the mark could still build the attempt that the mark voids, and so lose them. The second
+     * copy travels with the mark (rules.md N9).
+     */
+    void addAgain(WriteCommand first, KeyHash hash, long deadlineNanos, Consumer<Result<WriteAnswer>> done) {
+        addsRewritten.increment();
+        WriteCommand command = coordinator.underPresentRow(first, hash);
+        WriteAttempt second =
+                new WriteAttempt(coordinator, command, hash, local.node().timeUntil(deadlineNanos), null, result -> {
+                    if (result instanceof Result.Failed<WriteAnswer> failed
+                            && failed.failure().kind().nothingWritten()) {
+                        done.accept(Result.failed(new Failure(Failure.Kind.QUORUM_NOT_MET, failed.failure().details())));
+                    } else {
+                        done.accept(result);
+                    }
+                });
+        second.addAgain();
     }
 
     /** {@code done} is called exactly once, at the latest at the write's deadline. */

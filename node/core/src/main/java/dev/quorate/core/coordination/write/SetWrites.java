@@ -37,6 +37,7 @@ final class SetWrites implements WriteSemantics {
     private final WindowCheck windows;
     private final Metrics.Counter setsFull;
     private final Metrics.Counter marksDisplaced;
+    private final Metrics.Counter repetitionsRefused;
 
     SetWrites(LocalReplica local, DotMint mint, WindowCheck windows) {
         this.local = local;
@@ -47,6 +48,8 @@ final class SetWrites implements WriteSemantics {
         this.setsFull = metrics.counter("set_adds_refused_total", "Adds refused: the set is full");
         this.marksDisplaced = metrics.counter(
                 "set_marks_displaced_total", "Repeated writes that made a set forget an earlier repetition");
+        this.repetitionsRefused = metrics.counter(
+                "set_repetitions_refused_total", "Repeated writes refused: the set has too many recent marks");
     }
 
     @Override
@@ -71,6 +74,12 @@ final class SetWrites implements WriteSemantics {
         return held.object().siblings().stream().anyMatch(item -> item.expirySeconds() <= nowSeconds);
     }
 
+    /** Without a window, a second copy could come after the client has given up and removed the item. */
+    @Override
+    public boolean needsAllMarks(WriteCommand command) {
+        return command.window() != null;
+    }
+
     @Override
     public void build(
             WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
@@ -78,7 +87,8 @@ final class SetWrites implements WriteSemantics {
         long call = callOf(command);
         CausalContext known = held == null ? CausalContext.EMPTY : held.object().context();
         // Whatever this node's clock says, an attempt is late once the set shows its repetition.
-        long neededTime = Math.max(local.hybridClock().next(), RepetitionMarks.lastVoidTime(known, call) + 1);
+        long firstValidTime = call == Sibling.NO_CALL ? 0 : RepetitionMarks.lastVoidTime(known, call) + 1;
+        long neededTime = Math.max(local.hybridClock().next(), firstValidTime);
         Failure outside = windows.objectionTo(window, neededTime);
         if (outside != null) {
             outcome.refused(outside);
@@ -112,6 +122,10 @@ final class SetWrites implements WriteSemantics {
             return;
         }
         if (window != null && window.afterMillis() != 0 && call != Sibling.NO_CALL) {
+            if (!RepetitionMarks.hasRoomFor(known, call, nowSeconds)) {
+                outcome.refused(tooManyRepetitions());
+                return;
+            }
             record = voidEarlierAttempts(record, call, window);
         }
         outcome.built(record, written.get(written.size() - 1).dot(), CausalContext.EMPTY);
@@ -143,6 +157,17 @@ final class SetWrites implements WriteSemantics {
         }
         long lastVoidTime = HybridClock.ofMillis(window.afterMillis() + 1) - 1;
         return versions.merge(record, record.key(), RepetitionMarks.of(call, lastVoidTime, local.nowSeconds()));
+    }
+
+    /** Without a mark, the earlier attempts may still take effect. The failure is one that no SDK repeats. */
+    private Failure tooManyRepetitions() {
+        repetitionsRefused.increment();
+        return Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
+                .with("node", local.node().self())
+                .with(
+                        "cause",
+                        "this is a retry, and " + RepetitionMarks.MOST_RECENT + " writes of the set were repeated within "
+                                + RepetitionMarks.RECENT.toSeconds() + " s, which is the limit. Make the call again");
     }
 
     /** Null unless the write makes the set grow beyond a limit. A merge may have exceeded it already. */

@@ -79,6 +79,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private long numberExpiryMillis;
     private boolean replicatesAgain;
     private boolean sentValue;
+    private boolean missedMark;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
@@ -213,6 +214,16 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             finish(Result.failed(early));
         } else {
             write(false);
+        }
+    }
+
+    /** Makes the second copy of an add, which takes along the marks that a read of the owners finds. Its failures refer to this copy alone. */
+    void addAgain() {
+        Failure early = refuseEarly();
+        if (early != null) {
+            finish(Result.failed(early));
+        } else {
+            observeAndWrite();
         }
     }
 
@@ -481,6 +492,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     @Override
     public void heard(int position, Contest contest) {
+        missedMark |= contest == Contest.CONTESTED && observed == null && semantics.needsAllMarks(command);
         // A condition is judged by the whole row, a plain write by the owners that count for its quorum.
         if (tally != null && (!plain || fanOut.quorum().counts(position))) {
             tally.add(position, contest);
@@ -521,6 +533,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         CausalContext context = answerContext;
         Dot dot = ownDot;
         if (finished || context == null || dot == null) {
+            return;
+        }
+        if (missedMark) {
+            end();
+            coordinator.rewrites.addAgain(command, hash, deadlineNanos, done);
             return;
         }
         Contest contest = tally == null ? Contest.UNKNOWN : tally.outcome();

@@ -104,6 +104,11 @@ interface WriteSemantics {
         return null;
     }
 
+    /** Whether a write that has read no owners is made again, after a read, if one of them holds a mark that it lacked (rules.md N9). */
+    default boolean needsAllMarks(WriteCommand command) {
+        return false;
+    }
+
     /** Whether this node's record shows that other owners must be read, although {@link #readsFirst} was false. */
     default boolean needsOtherOwners(StoredRecord held) {
         return false;
