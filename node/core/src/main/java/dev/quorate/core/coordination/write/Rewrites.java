@@ -33,7 +33,6 @@ final class Rewrites {
      *
      * @param command with the expiry that the value got
      * @param asOf the ring under which the write began, and so before anything was read for it
-     * @param mayRewrite false for the retry of a delete, which only finds out whether a value remains
      */
     record FirstCopy(
             WriteCommand command,
@@ -43,7 +42,7 @@ final class Rewrites {
             long deadlineNanos,
             RequestLedger.@Nullable KnownWrite entry,
             WriteAnswer answer,
-            boolean mayRewrite) {}
+            WriteSemantics.FollowUp followUp) {}
 
     private final WriteCoordinator coordinator;
     private final LocalReplica local;
@@ -105,7 +104,7 @@ final class Rewrites {
                         first, 0, first.answer().report().strict() && reads.mayBeAtFault(readDeadlineNanos)));
             } else if (result instanceof Result.Answered<GetAnswer> answered) {
                 VersionedObject found = answered.answer().object();
-                if (!first.mayRewrite()) {
+                if (first.followUp() == WriteSemantics.FollowUp.CHECK) {
                     done.accept(found != null && hasValue(found) ? incompleteDelete() : Result.of(first.answer()));
                 } else if (found != null && needsRewrite(found, first.dot())) {
                     rewrite(first, found, done);

@@ -42,10 +42,24 @@ final class SiblingWrites implements WriteSemantics {
                 && (command.seen() == null || command.carried());
     }
 
-    /** After an earlier attempt, what other owners hold could be a successor of the write itself (rules.md O6). */
+    /**
+     * After an earlier attempt, what other owners hold could be a successor of the write itself, so a retry replaces nothing more (rules.md O6). That
+     * of a delete must still not leave a value unnoticed (O7).
+     */
     @Override
-    public boolean mayRewrite(WriteCommand command) {
-        return command.attempt() <= 1;
+    public FollowUp followUp(WriteCommand command, boolean replicatesAgain) {
+        if (command.attempt() <= 1 && !replicatesAgain) {
+            return FollowUp.REWRITE;
+        }
+        // The Java SDK sends a delete with an empty context, which is to remove nothing, as a second attempt. Only
+        // "carried" tells that from a retry.
+        return command.isDelete() && (replicatesAgain || command.carried()) ? FollowUp.CHECK : FollowUp.NONE;
+    }
+
+    /** The owners judge a write by all that it was sent with, and the retry of a delete may have kept a value (rules.md O7). */
+    @Override
+    public boolean isIncomplete(FollowUp followUp, VersionedObject sent) {
+        return followUp == FollowUp.CHECK && !sent.isDeleted();
     }
 
     /** A late write supersedes only what its client had seen, and becomes a sibling of anything newer. */

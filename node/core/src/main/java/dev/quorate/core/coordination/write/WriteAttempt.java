@@ -2,6 +2,7 @@ package dev.quorate.core.coordination.write;
 
 import dev.quorate.core.coordination.quorum.ReplicaTimes;
 import dev.quorate.core.coordination.quorum.WriteQuorum;
+import dev.quorate.core.coordination.write.WriteSemantics.FollowUp;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -77,8 +78,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private @Nullable StoredRecord replaced;
     private long number;
     private long numberExpiryMillis;
-    private boolean replicatesAgain;
-    private boolean sentValue;
+    private FollowUp followUp = FollowUp.NONE;
+    private boolean sentIncomplete;
     private boolean missedMark;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
@@ -141,6 +142,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         if (early != null) {
             finish(Result.failed(early));
         } else if (plain) {
+            followUp = semantics.followUp(command, false);
             tally = plainTally();
             write(retryOfUnknown);
         } else if (semantics.readsFirst(command)) {
@@ -188,17 +190,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         int counting = countingOwners().size();
         int majority = ownersForAlone(counting);
         boolean judged =
-                command.w() >= majority && (isRetryOfPlainDelete() || mayRewrite()) && ring.allows(Feature.CONDITIONS);
+                command.w() >= majority && followUp != FollowUp.NONE && ring.allows(Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
-    }
-
-    /** The Java SDK sends a delete with an empty context, which is to remove nothing, as a second attempt. Only {@code carried} tells the two apart. */
-    private boolean isRetryOfPlainDelete() {
-        return command.isDelete() && (replicatesAgain || command.carried());
-    }
-
-    private boolean mayRewrite() {
-        return !replicatesAgain && semantics.mayRewrite(command);
     }
 
     /**
@@ -248,8 +241,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     void replicateAgain(RequestLedger.KnownWrite known) {
         ownDot = known.dot();
         overwrite = known.overwrite();
-        replicatesAgain = true;
         if (plain) {
+            followUp = semantics.followUp(command, true);
             tally = plainTally();
         }
         boolean accepted = local.records().update(key, hash, lookup -> {
@@ -455,7 +448,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private void replicate(
             StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
         VersionedObject object = record.object();
-        sentValue = !object.isDeleted();
+        sentIncomplete = semantics.isIncomplete(followUp, object);
         number = semantics.numberIn(record);
         numberExpiryMillis = semantics.numberExpiryMillis(command, record);
         if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
@@ -545,7 +538,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 ? fanOut.report(
                         command.w(),
                         Contest.UNKNOWN,
-                        contest == Contest.ALONE && mayRewrite() ? Overwrite.AT_ONCE : overwrite)
+                        contest == Contest.ALONE && followUp == FollowUp.REWRITE ? Overwrite.AT_ONCE : overwrite)
                 : fanOut.report(command.w(), contest, overwrite);
         WriteAnswer answer = new WriteAnswer(
                 context,
@@ -554,8 +547,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 0,
                 number,
                 numberExpiryMillis);
-        // The owners judge a write by all that it was sent with, and a retry may have kept a value (rules.md O7).
-        if (plain && tally != null && (contest != Contest.ALONE || !mayRewrite() && sentValue)) {
+        if (plain && tally != null && (contest != Contest.ALONE || sentIncomplete)) {
             end();
             coordinator.rewrites.complete(
                     new Rewrites.FirstCopy(
@@ -566,7 +558,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                             deadlineNanos,
                             entry,
                             answer,
-                            mayRewrite()),
+                            followUp),
                     done);
         } else {
             finish(Result.of(answer));

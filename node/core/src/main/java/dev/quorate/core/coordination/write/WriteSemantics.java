@@ -7,6 +7,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,16 @@ interface WriteSemantics {
 
         /** Nothing was written. Dots that were minted for the write stay unused. */
         void refused(Failure failure);
+    }
+
+    /** What {@link Rewrites} does for a plain write that was not alone. */
+    enum FollowUp {
+        /** The owners are not asked. */
+        NONE,
+        /** It reads a majority, and fails if that has a value. */
+        CHECK,
+        /** It reads a majority, and writes a second time to replace what that holds. */
+        REWRITE
     }
 
     /**
@@ -61,9 +72,18 @@ interface WriteSemantics {
         return command.isDelete();
     }
 
-    /** Whether this attempt of a plain write may be made a second time, to replace what other owners hold. */
-    default boolean mayRewrite(WriteCommand command) {
-        return true;
+    /**
+     * What follows this attempt of a plain write if the owners hold something else.
+     *
+     * @param replicatesAgain whether it only sends the record of an earlier attempt
+     */
+    default FollowUp followUp(WriteCommand command, boolean replicatesAgain) {
+        return FollowUp.REWRITE;
+    }
+
+    /** Whether the object with which a plain write is sent needs the follow-up, even if no owner holds anything else. */
+    default boolean isIncomplete(FollowUp followUp, VersionedObject sent) {
+        return false;
     }
 
     /** Whether the write removes what exists, and so has to learn from other owners first what that is. */
