@@ -228,6 +228,34 @@ class BulkWriterTest {
         assertThat(attempts.get(0).getRequestId().isEmpty()).isEqualTo(type.equals("latest"));
     }
 
+    /** The first write has an unknown outcome, and another client writes the key before the next attempt reads it. */
+    private Run undeleteBesideAnotherClient(String type) throws IOException {
+        prepareTyped(type);
+        node.writeErrors.add(FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered"));
+        node.onWriteError = () -> node.store("typed", "k", "other");
+        return kvctl("bucket copy from typed --undelete");
+    }
+
+    @Test
+    void aSetIsKeptOnlyAfterItsWriteInDoubtWasRepeated() throws IOException {
+        Run copy = undeleteBesideAnotherClient("set");
+
+        assertThat(windows()).containsExactly("0-10000504", "10000504-10001004");
+        assertThat(node.writeOptions.get(1).getRequestId())
+                .isEqualTo(node.writeOptions.get(0).getRequestId());
+        assertThat(copy.out()).contains("1 kept");
+        assertThat(copy.exitCode()).isZero();
+    }
+
+    @Test
+    void aLatestValueThatAWriteInDoubtMayReplaceIsNotReportedAsKept() throws IOException {
+        Run copy = undeleteBesideAnotherClient("latest");
+
+        assertThat(copy.err()).contains("unknown outcome");
+        assertThat(copy.exitCode()).isEqualTo(9);
+        assertThat(windows()).hasSize(1);
+    }
+
     @Test
     void aMissedWindowIsRepeatedWithoutARetry() throws IOException {
         prepareTyped("latest");

@@ -129,6 +129,9 @@ final class FakeBuckets implements AutoCloseable {
     /** Runs when the settings of a bucket change, which a restore does just before it writes. */
     volatile Runnable onUpdate = () -> {};
 
+    /** Runs when a write gets one of the {@link #writeErrors}. */
+    volatile Runnable onWriteError = () -> {};
+
     /** The messages of a Pipeline tell this lead over the time 1. With 0 they tell no time, as in release 1.1.0. */
     volatile long leadMillis;
 
@@ -415,6 +418,7 @@ final class FakeBuckets implements AutoCloseable {
                 });
         StatusRuntimeException error = writeErrors.poll();
         if (error != null) {
+            onWriteError.run();
             return outcome.setError(StatusProto.fromThrowable(error));
         }
         if (operation.hasUpdateSet()) {

@@ -8,7 +8,6 @@ import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
-import dev.quorate.cli.connect.NodeTime;
 import dev.quorate.cli.connect.Pipelined;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -22,6 +21,7 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.sdk.transport.NodeTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,7 +31,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,12 +130,13 @@ final class RowBatch {
     }
 
     /** @throws CommandFailure unless all rows have ended; the next attempt continues with the others */
-    RowBatch attempt(ClusterConnection cluster) {
+    RowBatch attempt(ClusterConnection cluster) throws InterruptedException {
         if (expectsAbsence) {
             expectsAbsence = false;
             write(cluster, creations());
         }
         List<KeyState> open = open();
+        awaitWindows(open);
         for (KeyState key : open) {
             key.doubtful |= key.begun && key.unansweredWrites > 0;
             key.unansweredWrites = 0;
@@ -160,6 +163,16 @@ final class RowBatch {
 
     private List<KeyState> open() {
         return keys.stream().filter(key -> !key.ended).toList();
+    }
+
+    /** Costs nothing unless a write is in doubt. It comes before the reads, so that these are fresh. */
+    private void awaitWindows(List<KeyState> open) throws InterruptedException {
+        long nodeMillis = time.millis(System.nanoTime());
+        long waitMillis = open.stream()
+                .flatMap(key -> Stream.concat(Stream.ofNullable(key.latestValue), key.setWrites.values().stream()))
+                .mapToLong(attempts -> attempts.millisBeforeNext(nodeMillis))
+                .reduce(0, Math::max);
+        TimeUnit.MILLISECONDS.sleep(waitMillis);
     }
 
     private List<KeyWrite> creations() {
@@ -224,7 +237,7 @@ final class RowBatch {
             // After an unknown outcome the key is written again, because what the read shows may be on one disk only.
             end(key, wanted.isEmpty() ? Result.EMPTY : Result.SAME);
         } else if (target.policy().keeps(holding, key.begun)) {
-            end(key, Result.KEPT);
+            keep(key, writes);
         } else if (wanted.size() > 1 && target.bucket().holdsOneValue()) {
             fail(
                     key,
@@ -238,6 +251,23 @@ final class RowBatch {
             writes.addAll(planned);
             key.unansweredWrites += planned.size();
         }
+    }
+
+    /** A write in doubt could still change a key that counts as kept. That of a set is repeated, but a latest value would replace the other one. */
+    private void keep(KeyState key, List<KeyWrite> writes) {
+        if (key.latestValue != null && key.latestValue.isInDoubt()) {
+            fail(key, "it holds another value, which a write with an unknown outcome may still replace; read the key");
+            return;
+        }
+        List<KeyWrite> repeated = withAttempts(key, List.of());
+        if (repeated.isEmpty()) {
+            end(key, Result.KEPT);
+            return;
+        }
+        key.purpose = Purpose.REPLACE;
+        key.resultOfWrites = Result.KEPT;
+        writes.addAll(repeated);
+        key.unansweredWrites += repeated.size();
     }
 
     /** Only its own repetition makes the late attempt of a set's write harmless. So those in doubt go again, also if the plan no longer has them. */
@@ -274,7 +304,7 @@ final class RowBatch {
         List<Write> sent = new ArrayList<>();
         for (KeyWrite each : batch) {
             WriteAttempts attempts = each.attempts();
-            sent.add(attempts == null ? each.write() : attempts.next(each.write(), time.millis(), backlogMillis));
+            sent.add(attempts == null ? each.write() : attempts.next(each.write(), time.millis(System.nanoTime()), backlogMillis));
         }
         List<KeyWrite> missed = new ArrayList<>();
         try {

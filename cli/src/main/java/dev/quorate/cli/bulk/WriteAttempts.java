@@ -13,6 +13,9 @@ import java.util.UUID;
 final class WriteAttempts {
     private static final String NEEDED_MILLIS = "needed_millis";
 
+    /** As long as the longest window. One that ends later lies above a time from a wrong clock. */
+    private static final long LONGEST_WAIT_MILLIS = 12_000;
+
     private final AttemptWindows windows = new AttemptWindows();
     /** Empty for a latest value: its windows suffice, and an id would take room in the nodes' memory. */
     private final ByteString requestId;
@@ -32,6 +35,11 @@ final class WriteAttempts {
     /** All its attempts must have the same content. */
     static WriteAttempts ofSet() {
         return new WriteAttempts(ByteString.copyFromUtf8(UUID.randomUUID().toString()));
+    }
+
+    /** A batch has long windows. An earlier repetition would get a time from the future, which the replicas follow. */
+    long millisBeforeNext(long nodeMillis) {
+        return Math.min(LONGEST_WAIT_MILLIS, windows.excessMillis(nodeMillis));
     }
 
     /** Returns the write as the next attempt. */

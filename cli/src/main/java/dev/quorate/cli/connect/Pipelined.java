@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
+import dev.quorate.sdk.transport.NodeTime;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -65,7 +66,10 @@ public final class Pipelined {
         try {
             while (responses.hasNext()) {
                 PipelineResponse message = responses.next();
-                time.note(message);
+                // Another node may have told the time, if this one is of an earlier release.
+                if (message.getTimeMillis() != 0) {
+                    time.told(message.getTimeMillis(), message.getLeadMillis(), System.nanoTime());
+                }
                 List<Outcome> arrived = message.getOutcomesList();
                 answered += arrived.size();
                 arrived.forEach(outcomes);

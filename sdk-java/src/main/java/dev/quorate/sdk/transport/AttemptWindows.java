@@ -11,6 +11,9 @@ public final class AttemptWindows {
     private static final long FIRST_LENGTH_MILLIS = 500;
     private static final long LONGEST_MILLIS = 8_000;
 
+    /** A node waits at most so long for a window to begin. */
+    private static final long NODE_WAIT_MILLIS = 1_000;
+
     /** So many attempts that have missed their windows are repeated at once and without budget. */
     private static final int FREE_MISSES = 6;
 
@@ -29,13 +32,18 @@ public final class AttemptWindows {
         afterMillis = untilMillis;
         untilMillis = Math.max(nodeMillis + backlogMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
         waitMillis =
-                Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, 1_000)) + lengthMillis - FIRST_LENGTH_MILLIS;
+                Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, NODE_WAIT_MILLIS)) + lengthMillis - FIRST_LENGTH_MILLIS;
         return new Window(afterMillis, untilMillis);
     }
 
     /** How long the last attempt may wait at its node for its turn or its window, which is no sign of trouble. */
     public long waitNanos() {
         return TimeUnit.MILLISECONDS.toNanos(waitMillis);
+    }
+
+    /** By how much the next window would begin later than a node waits for it. */
+    public long excessMillis(long nodeMillis) {
+        return Math.max(0, untilMillis - nodeMillis - NODE_WAIT_MILLIS);
     }
 
     /** The last attempt has failed with these details. Returns whether the next one is immediate and free. */

@@ -49,8 +49,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private long messageDueNanos;
 
     private long lastMessageNanos;
-    private long timeMillis;
-    private long leadMillis;
+    private final NodeTime time = new NodeTime();
     private boolean finished;
     private long lastDeadlineNanos;
 
@@ -78,7 +77,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
 
     /** The time that the node would give a write now, as far as its last message tells; 0 if it is of a release without windows. */
     long nodeMillis(long nowNanos) {
-        return timeMillis == 0 ? 0 : timeMillis + Math.max(leadMillis, (nowNanos - lastMessageNanos) / 1_000_000);
+        return time.millis(nowNanos);
     }
 
     /** Of the node, once the stream has got as far as that. */
@@ -182,8 +181,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         lastMessageNanos = connection.nanos();
         sentSinceLastMessage = false;
         lag.heard(lastMessageNanos);
-        timeMillis = message.getTimeMillis();
-        leadMillis = message.getLeadMillis();
+        time.told(message.getTimeMillis(), message.getLeadMillis(), lastMessageNanos);
         if (message.getPong()) {
             lag.ponged(lastMessageNanos);
         }
