@@ -69,6 +69,13 @@ public final class Checks {
         return witness(cluster).findings();
     }
 
+    /** False once the cluster's disks may have lost, or hidden from a read, a write that a majority had acknowledged. */
+    public boolean disksKeepWrites(SimCluster cluster) {
+        return witness(cluster)
+                .disks()
+                .keepWrites(cluster.hasRemovedNodes() ? 0 : cluster.setup().n() / 2);
+    }
+
     History history() {
         return history;
     }

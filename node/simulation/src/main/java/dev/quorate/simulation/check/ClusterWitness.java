@@ -42,6 +42,7 @@ final class ClusterWitness implements ClusterObserver {
     private final ClockWitness clocks;
     private final LinkWitness links;
     private final OrderWitness order;
+    private final LostDisks disks = new LostDisks();
 
     // By machine, for the running processes that have several loops.
     private final Map<Integer, LoopWitness> loops = new TreeMap<>();
@@ -90,6 +91,10 @@ final class ClusterWitness implements ClusterObserver {
         return links;
     }
 
+    LostDisks disks() {
+        return disks;
+    }
+
     @Override
     public void starting(SimMachine machine) {
         loops.remove(machine.number());
@@ -99,7 +104,7 @@ final class ClusterWitness implements ClusterObserver {
 
     @Override
     public MembershipListener listener(SimProcess process) {
-        return membership.listener(process);
+        return membership.listener(process, () -> disks.exposed(process.machine()));
     }
 
     @Override
@@ -130,6 +135,7 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void sent(SimProcess process, PeerRequest request) {
         records.sent(process, request);
+        disks.handles(process.machine(), request);
         checkLoops(process, witness -> witness.sent(request));
     }
 
@@ -141,6 +147,9 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void answered(SimProcess process, PeerRequest request, PeerReply reply) {
         records.answered(process, request, reply);
+        if (!(reply instanceof PeerReply.Refused)) {
+            disks.handles(process.machine(), request);
+        }
     }
 
     @Override
@@ -171,6 +180,7 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void diskReplaced(SimMachine machine, int consulted) {
         links.diskReplaced(machine, consulted);
+        disks.replaced(machine.number(), consulted > 0);
         metrics.met("disks_lost_"
                 + (cluster.ring().latest().growth().isUnderWay()
                         ? "while_"

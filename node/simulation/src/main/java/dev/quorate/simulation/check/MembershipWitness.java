@@ -50,8 +50,12 @@ final class MembershipWitness {
         }
     }
 
-    /** Observes the accusations and verdicts of a node. Every machine is a host of its own. */
-    MembershipListener listener(SimProcess process) {
+    /**
+     * Observes the accusations and verdicts of a node. Every machine is a host of its own.
+     *
+     * @param exposed runs when the node finds that its disk is an older copy
+     */
+    MembershipListener listener(SimProcess process, Runnable exposed) {
         return new MembershipListener() {
             @Override
             public void accuses(NodeId accused, long heartbeat) {
@@ -84,6 +88,16 @@ final class MembershipWitness {
             @Override
             public void rolledBack(long own, long known) {
                 situations.happened(Situation.ROLL_BACK_NOTICED);
+            }
+
+            @Override
+            public void foundOldCopy(long own, long known) {
+                exposed.run();
+            }
+
+            @Override
+            public void foundShorterLog(NodeId peer, long ownLsn, long knownLsn) {
+                exposed.run();
             }
         };
     }

@@ -9,6 +9,7 @@ import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The parts of a run that its workloads share. */
 public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls, Grouping grouping) {
@@ -25,19 +26,16 @@ public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls call
         return checks.findings();
     }
 
-    /** False if the faults may have destroyed acknowledged writes. */
+    /** False once the faults may have destroyed acknowledged writes. */
     boolean keepsWrites() {
         return fleet.clusters().stream()
-                .allMatch(each -> each.keepsAcknowledgedWrites()
-                        && count(each, Fault.Kind.RESTORED_IMAGE) + count(each, Fault.Kind.SWAPPED_DISKS) == 0
-                        && count(each, Fault.Kind.WIPED_DISK)
-                                <= (each.hasRemovedNodes() ? 0 : each.setup().n() / 2));
+                .allMatch(each -> each.keepsAcknowledgedWrites() && (!losesAnyDisk(each) || checks.disksKeepWrites(each)));
     }
 
-    private static long count(SimCluster cluster, Fault.Kind kind) {
-        return cluster.settings().spec().faults().stream()
-                .filter(fault -> fault.kind() == kind)
-                .count();
+    /** The other faults of disks strike only where the cluster must bear them, and so excuse nothing. */
+    private static boolean losesAnyDisk(SimCluster cluster) {
+        return Stream.of(Fault.Kind.RESTORED_IMAGE, Fault.Kind.SWAPPED_DISKS, Fault.Kind.WIPED_DISK)
+                .anyMatch(cluster.settings().spec()::has);
     }
 
     /** Runs the action at each of these moments. */
