@@ -31,6 +31,7 @@ class LimpingSimulationTest {
         }
         if (runsAllSeeds()) {
             for (String counter : List.of(
+                    "admission_late_writes_total",
                     "consensus_batches_proven_total",
                     "consensus_passed_on_total",
                     "operations_held_total",

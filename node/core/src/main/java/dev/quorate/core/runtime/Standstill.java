@@ -30,7 +30,7 @@ public final class Standstill {
     private long stoodNanos;
     private int looksLeft;
 
-    Standstill(Clock clock, EventLoop loop, Metrics metrics) {
+    public Standstill(Clock clock, EventLoop loop, Metrics metrics) {
         this.clock = clock;
         this.loop = loop;
         this.refused = metrics.counter(

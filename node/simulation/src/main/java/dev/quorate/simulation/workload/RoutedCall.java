@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -225,7 +226,9 @@ final class RoutedCall {
                 client.cluster,
                 node,
                 timeout.toNanos(),
-                process -> request.send(process.router(), number, window, timeout),
+                process -> client.standstills.refuses(process, kind != CallKind.READ, timeout)
+                        ? CompletableFuture.completedStage(Result.failed(Failure.of(Failure.Kind.OVERLOADED)))
+                        : request.send(process.router(), number, window, timeout),
                 kind != CallKind.READ,
                 reply -> ended(attempt, reply));
     }

@@ -19,6 +19,7 @@ final class RoutedClient {
     final SimCluster cluster;
     final ClientChannel channel;
     final ApiCalls counts;
+    final Standstills standstills = new Standstills();
 
     private final List<NodeWatch> nodes = new ArrayList<>();
     private final List<RoutedCall> open = new ArrayList<>();
