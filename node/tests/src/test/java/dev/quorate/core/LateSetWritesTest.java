@@ -214,6 +214,7 @@ class LateSetWritesTest {
         assertThat(world.refused(world.b, attempt("more", 3, other)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
         assertThat(world.cluster.node(world.b).count("set_repetitions_refused_total"))
                 .isEqualTo(RepetitionMarks.KEPT - RepetitionMarks.MOST_RECENT + 2);
+        pass(500);
         // Neither a call that has its mark nor a first attempt needs room.
         world.wrote(world.b, attempt("call0", 4, other));
         world.wrote(world.b, attempt("new", 1, other).within(new AttemptWindow(0, startMillis + 5_000)));

@@ -187,7 +187,7 @@ class PausedMachineTest {
         world.wrote(world.a, conditional(context));
 
         world.cluster.pass(POLL);
-        assertThat(world.values()).containsExactly("new");
+        assertThat(ClientCalls.values(world.get(world.b, 2, null))).containsExactly("new");
     }
 
     private ClientWrite incrementing(boolean ensuresExpiry, int attempt) {
