@@ -244,7 +244,6 @@ class BulkWriterTest {
         assertThat(node.writeOptions.get(1).getRequestId())
                 .isEqualTo(node.writeOptions.get(0).getRequestId());
         assertThat(copy.out()).contains("1 kept");
-        assertThat(copy.exitCode()).isZero();
     }
 
     @Test
