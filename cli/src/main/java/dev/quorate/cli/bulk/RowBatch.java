@@ -304,7 +304,10 @@ final class RowBatch {
         List<Write> sent = new ArrayList<>();
         for (KeyWrite each : batch) {
             WriteAttempts attempts = each.attempts();
-            sent.add(attempts == null ? each.write() : attempts.next(each.write(), time.millis(System.nanoTime()), backlogMillis));
+            sent.add(
+                    attempts == null
+                            ? each.write()
+                            : attempts.next(each.write(), time.millis(System.nanoTime()), backlogMillis));
         }
         List<KeyWrite> missed = new ArrayList<>();
         try {

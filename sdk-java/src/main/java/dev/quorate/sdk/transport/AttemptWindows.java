@@ -31,8 +31,9 @@ public final class AttemptWindows {
     public Window next(long nodeMillis, long backlogMillis) {
         afterMillis = untilMillis;
         untilMillis = Math.max(nodeMillis + backlogMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
-        waitMillis =
-                Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, NODE_WAIT_MILLIS)) + lengthMillis - FIRST_LENGTH_MILLIS;
+        waitMillis = Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, NODE_WAIT_MILLIS))
+                + lengthMillis
+                - FIRST_LENGTH_MILLIS;
         return new Window(afterMillis, untilMillis);
     }
 

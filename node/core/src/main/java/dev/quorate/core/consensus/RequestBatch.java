@@ -38,7 +38,8 @@ final class RequestBatch {
     private static final long ASKING_INTERVAL_NANOS = 50_000_000;
 
     /** The answer that a request gets if its proposal is chosen. */
-    private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result, long timeMillis, boolean matchedExpiring) {}
+    private record PlannedAnswer(
+            QueuedRequest request, Result<RegisterState> result, long timeMillis, boolean matchedExpiring) {}
 
     /** A changed state that was sent to the owners. */
     private record SentChange(long ballot, List<PlannedAnswer> answers) {}
@@ -299,7 +300,8 @@ final class RequestBatch {
             state = current;
             Result<RegisterState> result =
                     registers.transitions.apply(request.operation(), state, last + answers.size() + 1, nowMillis);
-            answers.add(new PlannedAnswer(request, result, nowMillis, Transitions.matchesExpiring(request.operation(), state)));
+            answers.add(new PlannedAnswer(
+                    request, result, nowMillis, Transitions.matchesExpiring(request.operation(), state)));
             if (result instanceof Result.Answered<RegisterState> applied && applied.answer() != state) {
                 request.changedState();
                 state = applied.answer();
@@ -328,7 +330,8 @@ final class RequestBatch {
     private static void give(List<PlannedAnswer> answers, Report report) {
         for (PlannedAnswer planned : answers) {
             planned.request.answer(planned.result.match(
-                    state -> Result.of(new Chosen(state, report, planned.timeMillis, planned.matchedExpiring)), Result::<Chosen>failed));
+                    state -> Result.of(new Chosen(state, report, planned.timeMillis, planned.matchedExpiring)),
+                    Result::<Chosen>failed));
         }
     }
 

@@ -29,7 +29,8 @@ public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls call
     /** False once the faults may have destroyed acknowledged writes. */
     boolean keepsWrites() {
         return fleet.clusters().stream()
-                .allMatch(each -> each.keepsAcknowledgedWrites() && (!losesAnyDisk(each) || checks.disksKeepWrites(each)));
+                .allMatch(each ->
+                        each.keepsAcknowledgedWrites() && (!losesAnyDisk(each) || checks.disksKeepWrites(each)));
     }
 
     /** The other faults of disks strike only where the cluster must bear them, and so excuse nothing. */

@@ -80,7 +80,8 @@ final class Rewrites {
                 new WriteAttempt(coordinator, command, hash, local.node().timeUntil(deadlineNanos), null, result -> {
                     if (result instanceof Result.Failed<WriteAnswer> failed
                             && failed.failure().kind().nothingWritten()) {
-                        done.accept(Result.failed(new Failure(Failure.Kind.QUORUM_NOT_MET, failed.failure().details())));
+                        done.accept(Result.failed(new Failure(
+                                Failure.Kind.QUORUM_NOT_MET, failed.failure().details())));
                     } else {
                         done.accept(result);
                     }

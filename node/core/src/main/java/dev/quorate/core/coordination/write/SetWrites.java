@@ -166,8 +166,9 @@ final class SetWrites implements WriteSemantics {
                 .with("node", local.node().self())
                 .with(
                         "cause",
-                        "this is a retry, and " + RepetitionMarks.MOST_RECENT + " writes of the set were repeated within "
-                                + RepetitionMarks.RECENT.toSeconds() + " s, which is the limit. Make the call again");
+                        "this is a retry, and " + RepetitionMarks.MOST_RECENT
+                                + " writes of the set were repeated within " + RepetitionMarks.RECENT.toSeconds()
+                                + " s, which is the limit. Make the call again");
     }
 
     /** Null unless the write makes the set grow beyond a limit. A merge may have exceeded it already. */

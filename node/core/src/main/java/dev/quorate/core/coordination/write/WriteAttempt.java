@@ -189,8 +189,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private @Nullable ContestTally plainTally() {
         int counting = countingOwners().size();
         int majority = ownersForAlone(counting);
-        boolean judged =
-                command.w() >= majority && followUp != FollowUp.NONE && ring.allows(Feature.CONDITIONS);
+        boolean judged = command.w() >= majority && followUp != FollowUp.NONE && ring.allows(Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
 
@@ -551,14 +550,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             end();
             coordinator.rewrites.complete(
                     new Rewrites.FirstCopy(
-                            command.withExpiry(expirySeconds),
-                            hash,
-                            dot,
-                            asOf,
-                            deadlineNanos,
-                            entry,
-                            answer,
-                            followUp),
+                            command.withExpiry(expirySeconds), hash, dot, asOf, deadlineNanos, entry, answer, followUp),
                     done);
         } else {
             finish(Result.of(answer));
