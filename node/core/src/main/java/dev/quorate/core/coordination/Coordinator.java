@@ -124,7 +124,7 @@ public final class Coordinator {
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, quorums, reads, ledger);
         this.forwarder = new Forwarder(local, datacenter, ranking);
         this.registers = new RegisterCoordinator(
-                local, replicaSide.rescue(), capacity, reads, compression, forwarder, ranking, ledger, dated);
+                local, replicaSide.rescue(), capacity, reads, compression, forwarder, ranking, ledger);
         monitor.onTick(registers::review);
         this.scans =
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));

@@ -64,15 +64,14 @@ public final class RegisterCoordinator {
             ValueCompression compression,
             Forwarder forwarder,
             OwnerRanking ranking,
-            RequestLedger ledger,
-            DatedAnswers dated) {
+            RequestLedger ledger) {
         this.local = local;
         this.node = local.node();
         this.registers = new Registers(local, rescue, capacity, compression, ranking, reads::reachableInOrder);
         this.forwarder = forwarder;
         this.ranking = ranking;
         this.ledger = ledger;
-        this.dated = dated;
+        this.dated = new DatedAnswers(node);
     }
 
     /** Whether the key is in a linearizable bucket. */
