@@ -1,7 +1,6 @@
 package dev.quorate.cli.autoscale;
 
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -13,13 +12,15 @@ import picocli.CommandLine.Mixin;
 /** Changes the settings in the ring. */
 @Command(
         name = "set",
-        description = "Change the settings of autoscaling. Those that are not given stay as they are.",
+        description =
+                "Change the settings of autoscaling, and when a dead node is replaced. Those that are not given stay as they are.",
         sortOptions = false,
         footer = {
             "",
             "Examples:",
             "  kvctl autoscale set --least 3 --most 12 --capacity 20000",
-            "  kvctl autoscale set --at-least 12 --for 4h"
+            "  kvctl autoscale set --at-least 12 --for 4h",
+            "  kvctl autoscale set --replace-after 30m"
         })
 public final class AutoscaleSetCommand extends KvctlCommand {
     @Mixin
@@ -34,7 +35,7 @@ public final class AutoscaleSetCommand extends KvctlCommand {
                 .setSettings(settings.toMessage())
                 .build();
         AutoscaleSettings now = AdminConnection.once(options(), admin -> {
-            Levels.requireScaling(admin.topology());
+            settings.requireLevel(admin.topology());
             return admin.change(stubs -> stubs.autoscale().updateAutoscale(request), "see 'kvctl autoscale status'")
                     .getSettings();
         });

@@ -1,13 +1,17 @@
 package dev.quorate.cli.autoscale;
 
 import com.google.protobuf.Timestamp;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The settings of autoscaling as options. The nodes check their ranges. */
@@ -47,6 +51,14 @@ public final class SettingsOptions {
     private @Nullable Duration leaveAfter;
 
     @Option(
+            names = "--replace-after",
+            paramLabel = "DURATION",
+            converter = DurationOrZero.class,
+            description = "Replace a node that has been down for this long, also without autoscaling. 0 means never."
+                    + " At first: 2h after 'kvctl cluster init', else 0.")
+    private @Nullable Duration replaceAfter;
+
+    @Option(
             names = "--at-least",
             paramLabel = "NODES",
             description = "A higher minimum from now on, with --for. 0 ends it.")
@@ -55,9 +67,30 @@ public final class SettingsOptions {
     @Option(names = "--for", paramLabel = "DURATION", description = "For how long --at-least holds.")
     private @Nullable Duration reservedFor;
 
+    /** Other durations of kvctl must be positive. */
+    static final class DurationOrZero implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return text.strip().matches("0+(ms|s|m|h|d)?") ? Duration.ZERO : new DurationConverter().convert(text);
+        }
+    }
+
     public boolean isEmpty() {
+        return replaceAfter == null && !needController();
+    }
+
+    /** Whether any option is given that has no effect without a controller. */
+    public boolean needController() {
         return Stream.of(least, most, capacity, target, joinAfter, leaveAfter, atLeast, reservedFor)
-                .allMatch(Objects::isNull);
+                .anyMatch(Objects::nonNull);
+    }
+
+    /** Call it before the request, since nodes of earlier releases ignore the settings that they do not know. */
+    public void requireLevel(Topology topology) {
+        Levels.requireScaling(topology);
+        if (replaceAfter != null && !replaceAfter.isZero()) {
+            Levels.requireVacancies(topology, "--replace-after");
+        }
     }
 
     /** Only the given options are present in it. */
@@ -80,6 +113,9 @@ public final class SettingsOptions {
         }
         if (leaveAfter != null) {
             message.setLeaveAfter(duration(leaveAfter));
+        }
+        if (replaceAfter != null) {
+            message.setReplaceAfter(duration(replaceAfter));
         }
         if (atLeast != null || reservedFor != null) {
             message.setAtLeast(reservation());

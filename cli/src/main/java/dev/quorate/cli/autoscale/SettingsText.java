@@ -14,6 +14,7 @@ final class SettingsText {
                 + duration(settings.getJoinAfter().getSeconds()) + ", leave-after "
                 + duration(settings.getLeaveAfter().getSeconds());
         return line
+                + (settings.hasReplaceAfter() ? ", replace-after " + replaceAfter(settings) : "")
                 + (settings.hasAtLeast()
                         ? ", at-least " + settings.getAtLeast().getNodes() + " until " + end(settings)
                         : "")
@@ -28,11 +29,19 @@ final class SettingsText {
         json.addProperty("target", settings.getTarget());
         json.addProperty("joinAfterSeconds", settings.getJoinAfter().getSeconds());
         json.addProperty("leaveAfterSeconds", settings.getLeaveAfter().getSeconds());
+        if (settings.hasReplaceAfter()) {
+            json.addProperty("replaceAfterSeconds", settings.getReplaceAfter().getSeconds());
+        }
         if (settings.hasAtLeast()) {
             json.addProperty("atLeast", settings.getAtLeast().getNodes());
             json.addProperty("atLeastUntil", end(settings));
         }
         return json;
+    }
+
+    private static String replaceAfter(AutoscaleSettings settings) {
+        long seconds = settings.getReplaceAfter().getSeconds();
+        return seconds == 0 ? "0 (never)" : duration(seconds);
     }
 
     private static String end(AutoscaleSettings settings) {

@@ -39,6 +39,9 @@ public final class Levels {
     /** Buckets with a separator, and queries. */
     private static final int GROUPS = 8;
 
+    /** The replacement of dead nodes without an operator, and vacant members. */
+    private static final int VACANCIES = 9;
+
     private Levels() {}
 
     public static int of(GetClusterResponse cluster) {
@@ -118,6 +121,11 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     public static void requireGroups(Topology topology, String feature) {
         require(GROUPS, topology, feature);
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireVacancies(Topology topology, String feature) {
+        require(VACANCIES, topology, feature);
     }
 
     private static void require(int level, Topology topology, String feature) {

@@ -183,7 +183,7 @@ public final class DevUpCommand extends DevCommand {
             NodeConfiguration usual = NodeConfiguration.single(buckets);
             return redis ? usual.withLargeRecords() : usual;
         });
-        if (autoscale) {
+        if (autoscale || !scaling.isEmpty()) {
             setScaling(cluster, isNew);
         }
         if (autoscale || Files.exists(top().autoscaler())) {
@@ -222,10 +222,12 @@ public final class DevUpCommand extends DevCommand {
 
     private void checkScaling() {
         require(
-                autoscale || scaling.isEmpty() && timing.arguments().isEmpty(),
+                autoscale || (!scaling.needController() && timing.arguments().isEmpty()),
                 "the settings of autoscaling need --autoscale");
-        if (autoscale) {
-            require(names.isEmpty() && linked().isEmpty(), "--autoscale is for a single cluster, not for linked ones");
+        if (autoscale || !scaling.isEmpty()) {
+            require(
+                    names.isEmpty() && linked().isEmpty(),
+                    (autoscale ? "--autoscale" : "--replace-after") + " is for a single cluster, not for linked ones");
             int most = scaling.toMessage().getMost();
             require(most <= MOST_NODES, "--most must be at most " + MOST_NODES + " for a local cluster, not " + most);
         }
@@ -235,9 +237,10 @@ public final class DevUpCommand extends DevCommand {
     private void setScaling(LocalCluster cluster, boolean isNew) throws InterruptedException {
         try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
             Retries.within(isNew ? patience : Duration.ZERO, () -> {
+                scaling.requireLevel(admin.topology());
                 AutoscaleSettings present = admin.call(Stubs::getAutoscale).getSettings();
                 AutoscaleSettings.Builder settings = scaling.toMessage().toBuilder();
-                if (!settings.hasMost()) {
+                if (autoscale && !settings.hasMost()) {
                     settings.setMost(present.getMost() > 0 ? present.getMost() : DEFAULT_MOST);
                 }
                 UpdateAutoscaleRequest request = UpdateAutoscaleRequest.newBuilder()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Durations;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
@@ -47,6 +48,9 @@ final class AutoscaleServiceTest {
         assertThatThrownBy(this::decision).hasMessageContainingAll("Autoscaling", "level 5", "cluster upgrade");
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
 
+        assertThat(decision().getSettings().getReplaceAfter()).isEqualTo(Durations.ZERO);
+        // The updates that follow lack this field, as those of earlier releases do.
+        update(AutoscaleSettings.newBuilder().setReplaceAfter(Durations.fromMinutes(30)));
         Timestamp inAnHour = Timestamp.newBuilder()
                 .setSeconds(Instant.now().getEpochSecond() + 3600)
                 .build();
@@ -57,6 +61,7 @@ final class AutoscaleServiceTest {
                         AutoscaleSettings.newBuilder().setLeast(-1), "least must be 1 to 10000",
                         AutoscaleSettings.newBuilder().setTarget(60), "target must be 0.1 to 0.9, not 60.0",
                         AutoscaleSettings.newBuilder().setTarget(Double.NaN), "target must be",
+                        AutoscaleSettings.newBuilder().setReplaceAfter(Durations.fromDays(8)), "replace-after",
                         AutoscaleSettings.newBuilder().setMost(3), "at-least is 4, which is more than most, 3",
                         AutoscaleSettings.newBuilder().setAtLeast(reservation(2, Timestamp.getDefaultInstance())),
                                 "must end in the future",
@@ -72,6 +77,10 @@ final class AutoscaleServiceTest {
         assertThat(decision.getSettings().getCapacity()).isEqualTo(900);
         assertThat(decision.getSettings().getAtLeast()).isEqualTo(reservation(4, inAnHour));
         assertThat(decision.getNeeded()).isEqualTo(4);
+        assertThat(decision.getSettings().getReplaceAfter()).isEqualTo(Durations.fromMinutes(30));
+
+        update(AutoscaleSettings.newBuilder().setReplaceAfter(Durations.ZERO));
+        assertThat(decision().getSettings().getReplaceAfter()).isEqualTo(Durations.ZERO);
     }
 
     @Test

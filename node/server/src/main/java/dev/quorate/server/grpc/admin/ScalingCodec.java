@@ -75,7 +75,8 @@ final class ScalingCodec {
                 .setCapacity(settings.capacity())
                 .setTarget(settings.targetPercent() / 100.0)
                 .setJoinAfter(ProtoValues.duration(settings.joinAfter().toNanos()))
-                .setLeaveAfter(ProtoValues.duration(settings.leaveAfter().toNanos()));
+                .setLeaveAfter(ProtoValues.duration(settings.leaveAfter().toNanos()))
+                .setReplaceAfter(ProtoValues.duration(settings.replaceAfter().toNanos()));
         if (settings.reservedAt(nowSeconds) > 0) {
             message.setAtLeast(AutoscaleSettings.Reservation.newBuilder()
                     .setNodes(settings.reservedNodes())
@@ -99,7 +100,9 @@ final class ScalingCodec {
                 Objects.requireNonNullElse(
                         ProtoValues.duration(change.hasLeaveAfter(), change.getLeaveAfter()), now.leaveAfter()),
                 reserved,
-                reserved == 0 ? 0 : until);
+                reserved == 0 ? 0 : until,
+                Objects.requireNonNullElse(
+                        ProtoValues.duration(change.hasReplaceAfter(), change.getReplaceAfter()), now.replaceAfter()));
         Check.argument(
                 !changed.isOn() || reserved <= changed.most(),
                 "at-least is %d, which is more than most, %d",

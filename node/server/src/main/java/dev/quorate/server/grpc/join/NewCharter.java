@@ -14,6 +14,7 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.Security;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.TokenHash;
@@ -180,6 +181,9 @@ final class NewCharter implements Founder.Charters {
         // Releases below this level cannot wait for a founding.
         level = Math.max(level, Feature.DISKS.level());
         RingEdit ring = RingState.founding(entries, replicas, Integer.numberOfTrailingZeros(slots), level);
+        if (level >= Feature.VACANCIES.level()) {
+            ring.scaling(ScalingSettings.DEFAULTS.withReplaceAfter(ScalingSettings.REPLACE_AFTER_OF_NEW_CLUSTERS));
+        }
         if (security.hasTls()) {
             ring.security(Security.TLS)
                     .users(needsFirstAdmin() ? UserCatalog.NONE.with(firstAdmin()) : UserCatalog.NONE);

@@ -14,6 +14,7 @@ import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.TransportSecurity;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,10 +65,26 @@ class NewCharterTest {
                 .isNotIn(0, 7);
     }
 
+    @Test
+    void aNewClusterReplacesDeadNodesUnlessAFounderRunsAnEarlierRelease() {
+        assertThat(replaceAfter(Feature.VACANCIES.level())).hasHours(2);
+        assertThat(replaceAfter(Feature.VACANCIES.level() - 1)).isZero();
+    }
+
+    private Duration replaceAfter(int level) {
+        return ClusterSettings.decode(drawn(charter(""), level).unsafeArray())
+                .ring()
+                .scaling()
+                .replaceAfter();
+    }
+
     private static Bytes drawn(NewCharter charter) {
-        return charter.draw(List.of(JoinCodec.newcomer(MembershipGrpcServiceTest.request()
-                        .setLevel(Feature.LATEST_LEVEL)
-                        .build())))
+        return drawn(charter, Feature.LATEST_LEVEL);
+    }
+
+    private static Bytes drawn(NewCharter charter, int level) {
+        return charter.draw(List.of(JoinCodec.newcomer(
+                        MembershipGrpcServiceTest.request().setLevel(level).build())))
                 .charter();
     }
 
