@@ -384,3 +384,26 @@ tests:
             exp_annotations:
               summary: The time of a linked cluster differs from this one's by over two seconds.
               next: kvctl link status
+  # A node is overdue from the third minute on, and becomes vacant in the twentieth.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_members_overdue{job="quorate", instance="a"}', values: 0x2 1x16 0x5}
+      - {series: 'quorate_members_vacant{job="quorate", instance="a"}', values: 0x19 1x5}
+    alert_rule_test:
+      - {alertname: QuorateNodeNotReplaced, eval_time: 17m}
+      - {alertname: QuorateNodeVacant, eval_time: 19m}
+      - alertname: QuorateNodeNotReplaced
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: A node has been down for longer than replace-after, and the cluster cannot replace it. The status says why.
+              next: kvctl cluster status
+      - {alertname: QuorateNodeNotReplaced, eval_time: 21m}
+      - alertname: QuorateNodeVacant
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: The cluster has given up the disk of a node. Its keys lack a replica until its machine, or a new one, starts.
+              next: kvctl cluster status

@@ -19,6 +19,20 @@ groups:
         annotations:
           summary: A node is down, or some nodes cannot reach it.
           next: kvctl cluster status
+      - alert: QuorateNodeNotReplaced
+        # The wait leaves an autoscaler the time to bring a machine.
+        expr: max by (job) (quorate_members_overdue) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: A node has been down for longer than replace-after, and the cluster cannot replace it. The status says why.
+          next: kvctl cluster status
+      - alert: QuorateNodeVacant
+        expr: max by (job) (quorate_members_vacant) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster has given up the disk of a node. Its keys lack a replica until its machine, or a new one, starts.
+          next: kvctl cluster status
       - alert: QuorateOperationsFail
         expr: >-
           sum by (job) (rate(quorate_client_unavailable_total[2m]))

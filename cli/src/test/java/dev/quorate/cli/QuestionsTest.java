@@ -32,6 +32,8 @@ import dev.quorate.proto.admin.v1.StageReplicasRequest;
 import dev.quorate.proto.admin.v1.StageReplicasResponse;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
+import dev.quorate.proto.admin.v1.VacateNodeRequest;
+import dev.quorate.proto.admin.v1.VacateNodeResponse;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
@@ -86,6 +88,7 @@ class QuestionsTest {
             user rm shop               | 0 | The user shop is removed, and its tokens stop working.
             user token shop --revoke 1 | 0 | Token 1 of the user shop stops working.
             cluster secure             | 0 | All ports of the cluster require TLS from now on.
+            cluster vacate n3          | 0 | The disk of n3 is refused from now on, even if another owner fails.
             cluster commit             | 0 | The ring gets 3 replicas. Bucket carts gets N=3.
             repair accept-loss n1      | 2 | n1 may have lost the only copy of 2 damaged records.
             """)
@@ -160,7 +163,7 @@ class QuestionsTest {
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> answer) {
             GetTopologyResponse.Builder response = GetTopologyResponse.newBuilder();
             response.getTopologyBuilder()
-                    .setLevel(8)
+                    .setLevel(9)
                     .addNodesBuilder()
                     .setId("n1")
                     .setAdminAddress(endpoint())
@@ -177,6 +180,12 @@ class QuestionsTest {
             cluster.addMembersBuilder().setId("n1").setAdminAddress(endpoint());
             cluster.addStagedReplicasBuilder().setReplicas(3);
             reply(answer, cluster.build());
+        }
+
+        @Override
+        public void vacateNode(VacateNodeRequest request, StreamObserver<VacateNodeResponse> answer) {
+            changes.add(request);
+            reply(answer, VacateNodeResponse.getDefaultInstance());
         }
 
         @Override

@@ -84,7 +84,7 @@ public final class AutoscaleStatusCommand extends KvctlCommand {
     }
 
     private static String status(Member member) {
-        return member.getStatus().name().replace("MEMBER_STATUS_", "");
+        return member.getVacant() ? "VACANT" : member.getStatus().name().replace("MEMBER_STATUS_", "");
     }
 
     private static JsonObject json(GetAutoscaleResponse decision, List<Member> members) {

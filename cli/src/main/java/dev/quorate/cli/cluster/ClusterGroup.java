@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
             ClusterThrottleCommand.class,
             DirectChangeCommand.CancelMoves.class,
             DirectChangeCommand.SplitSlots.class,
+            DirectChangeCommand.VacateNode.class,
             ClusterUpgradeCommand.class,
             ClusterSecureCommand.class,
             ClusterRecoverCommand.class

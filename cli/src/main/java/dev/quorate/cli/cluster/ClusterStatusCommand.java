@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
                     + " SHARE is the part of its keys that a node asks clients for: 0 while it limps, and growing for 30 s after that and after a start."
                     + " CLOCK is how far the clock of a node's machine is ahead of the cluster's time. A line names a clock that is off by over a second."
                     + " If deleted data has waited for an hour or more, a line names the node or link"
-                    + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. Exits with 5 if a node cannot be reached."
+                    + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. A warning says when the cluster replaces a node that is down, or why it waits. Exits with 5 if a node cannot be reached, or is vacant."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
     private static final String VERDICT_PREFIX = "MEMBER_VERDICT_";
@@ -104,8 +104,14 @@ public final class ClusterStatusCommand extends KvctlCommand {
             if (!takesPart()) {
                 return part;
             }
-            String state = status == null ? "UNREACHABLE" : status.getState();
-            return part.equals("NORMAL") ? state : state + ", " + part;
+            return part.equals("NORMAL") ? ownState() : ownState() + ", " + part;
+        }
+
+        String ownState() {
+            if (status != null) {
+                return status.getState();
+            }
+            return member.getVacant() ? "VACANT" : "UNREACHABLE";
         }
     }
 
@@ -280,6 +286,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
     /** Also asks a member that the answering node cannot reach: perhaps only the link between the two is broken. */
     private static MemberReport status(
             AdminConnection admin, Member member, CollectionDelay collection, SecurityReport security) {
+        if (member.getVacant()) {
+            return new MemberReport(member, null, List.of(), "the cluster has given up its disk");
+        }
         try {
             GetNodeStatusResponse status = admin.callAt(member.getAdminAddress(), Stubs::getNodeStatus);
             GetClusterResponse seen = admin.callAt(member.getAdminAddress(), Stubs::getCluster);
@@ -370,7 +379,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
         JsonObject json = new JsonObject();
         json.addProperty("id", member.getId());
         GetNodeStatusResponse status = entry.status();
-        json.addProperty("state", !entry.takesPart() ? "GONE" : status == null ? "UNREACHABLE" : status.getState());
+        json.addProperty("state", !entry.takesPart() ? "GONE" : entry.ownState());
         json.addProperty("ringStatus", ClusterChanges.words(member.getStatus()));
         json.addProperty("problem", entry.problem());
         json.addProperty("clientAddress", member.getClientAddress());

@@ -1,10 +1,12 @@
 package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.Member;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,8 +46,8 @@ final class CollectionDelay {
             lines.add(waited + " for " + node
                     + (answered.contains(node)
                             ? ", which " + longest.getNode() + " cannot reach: check the network between them"
-                            : ", which is unreachable: start it, or run '"
-                                    + options.inSameCluster("kvctl cluster replace " + node) + "'"));
+                            : ", which is unreachable: start it, or run '" + options.inSameCluster(remedy() + node)
+                                    + "'"));
         }
         for (String link : longest.getCollectionWaitsForLinksList()) {
             lines.add(waited + " for the link " + link + ", which is down, or whose cluster is below level "
@@ -61,5 +63,16 @@ final class CollectionDelay {
                     + ", which reaches all nodes now: if the time keeps growing, see its log");
         }
         return lines;
+    }
+
+    /** A replacement needs a host that has no replica of the slots yet. */
+    private String remedy() {
+        long hosts = longest.getMembersList().stream()
+                .filter(member -> ClusterChanges.takesPart(member) && !member.getVacant())
+                .map(Member::getHost)
+                .distinct()
+                .count();
+        boolean hasNoSuccessor = Levels.of(longest) >= Levels.VACANCIES && hosts <= longest.getReplicas();
+        return hasNoSuccessor ? "kvctl cluster vacate " : "kvctl cluster replace ";
     }
 }

@@ -5,6 +5,7 @@ import com.google.gson.JsonPrimitive;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
@@ -17,6 +18,8 @@ import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
 import dev.quorate.proto.admin.v1.SplitSlotsRequest;
 import dev.quorate.proto.admin.v1.SplitSlotsResponse;
+import dev.quorate.proto.admin.v1.VacateNodeRequest;
+import dev.quorate.proto.admin.v1.VacateNodeResponse;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -151,6 +154,44 @@ abstract class DirectChangeCommand extends KvctlCommand {
                     change(stubs -> stubs.cluster().splitSlots(SplitSlotsRequest.getDefaultInstance()));
             String message = split.getSlots() + " slots in ring " + ClusterChanges.ring(split.getRingVersion());
             return changed(split.getRingVersion(), "slots", new JsonPrimitive(split.getSlots()), message);
+        }
+    }
+
+    /** For a dead node whose slots no other host can take. */
+    @Command(
+            name = "vacate",
+            description = "Give up the disk of a dead node, so that collection and change feeds go on without it.",
+            footer = {
+                "",
+                "The node keeps its id and its slots, and its keys lack a replica until a machine with its address starts."
+                        + " That machine sets its former data aside, and fetches all data again. If another owner fails"
+                        + " meanwhile, the former disk no longer restores a quorum. So prefer 'kvctl cluster replace' if"
+                        + " other hosts can take the slots. This cannot be undone.",
+                "",
+                "Example:",
+                "  kvctl cluster vacate n3"
+            })
+    static final class VacateNode extends DirectChangeCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The node that is DOWN, for example n3.")
+        private String node = "";
+
+        @Mixin
+        private Confirmation confirmation;
+
+        @Override
+        protected ExitCode run() {
+            String id = StageCommand.node(node);
+            VacateNodeRequest request =
+                    VacateNodeRequest.newBuilder().setNode(id).build();
+            VacateNodeResponse vacated = AdminConnection.once(options(), admin -> {
+                Levels.requireVacancies(admin.topology(), "a vacant member");
+                confirmation.ask(
+                        terminal(), "The disk of " + id + " is refused from now on, even if another owner fails.");
+                return admin.change(stubs -> stubs.cluster().vacateNode(request), "see 'kvctl cluster status'");
+            });
+            String message = id + " is vacant in ring " + ClusterChanges.ring(vacated.getRingVersion())
+                    + "; next: start its machine, or a new one";
+            return changed(vacated.getRingVersion(), "vacant", new JsonPrimitive(id), message);
         }
     }
 }

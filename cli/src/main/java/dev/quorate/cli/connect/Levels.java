@@ -40,7 +40,7 @@ public final class Levels {
     private static final int GROUPS = 8;
 
     /** The replacement of dead nodes without an operator, and vacant members. */
-    private static final int VACANCIES = 9;
+    public static final int VACANCIES = 9;
 
     private Levels() {}
 

@@ -57,7 +57,7 @@ public final class MethodRights {
         admin("ClusterService", Need.ADMIN, "GetCluster", "GetRing", "GetPlan", "ListTransfers");
         admin("ClusterService", Need.AUDITED, "StageChange", "CommitPlan", "ClearPlan", "SplitSlots");
         admin("ClusterService", Need.AUDITED, "PauseTransfers", "ResumeTransfers", "LimitTransfers", "CancelMoves");
-        admin("ClusterService", Need.AUDITED, "RecoverCluster", "UpgradeCluster", "StageReplicas");
+        admin("ClusterService", Need.AUDITED, "RecoverCluster", "UpgradeCluster", "StageReplicas", "VacateNode");
         admin("FoundingService", Need.FOUNDING, "InitCluster");
         admin("FoundingService", Need.AUDITED, "GetFamily");
         admin("HintService", Need.ADMIN, "ListHints");

@@ -6,6 +6,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import java.util.List;
 import org.slf4j.Logger;
@@ -78,8 +79,17 @@ final class RingLog {
                         entry.id(),
                         entry.status(),
                         entry.peerAddress());
+            } else if (former.status() != entry.status() && entry.status() == NodeStatus.REMOVED) {
+                LOG.warn("ring {}: {} is REMOVED, was {}; other nodes replace it", now.version(), entry.id(), former.status());
+            } else if (entry.isVacant() && !former.isVacant()) {
+                LOG.warn(
+                        "ring {}: {} is vacant: the cluster has given up its disk. Its keys lack a replica until its machine, or a new one, starts",
+                        now.version(),
+                        entry.id());
             } else if (former.status() != entry.status()) {
                 LOG.info("ring {}: {} is {}, was {}", now.version(), entry.id(), entry.status(), former.status());
+            } else if (!former.uuid().equals(entry.uuid())) {
+                LOG.info("ring {}: {} has a new disk, at {}", now.version(), entry.id(), entry.peerAddress());
             } else if (!former.addresses().equals(entry.addresses())) {
                 LOG.info(
                         "ring {}: {} has the address {}, before {}",

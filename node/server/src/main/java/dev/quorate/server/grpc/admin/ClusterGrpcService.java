@@ -53,6 +53,8 @@ import dev.quorate.proto.admin.v1.StageReplicasRequest;
 import dev.quorate.proto.admin.v1.StageReplicasResponse;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
+import dev.quorate.proto.admin.v1.VacateNodeRequest;
+import dev.quorate.proto.admin.v1.VacateNodeResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
@@ -179,6 +181,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setHost(placement.host())
                 .setWeight(placement.weight())
                 .setReachable(reachable)
+                .setVacant(member.isVacant())
                 .setLevel(topology.levelOf(id))
                 .setUnreachableBecause(reachable ? "" : core.router().peers().unreachableBecause(id))
                 .setSlots(ring.table().slotsOf(id))
@@ -551,5 +554,20 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         } else {
             topology.upgrade(Answers.patience(), Answers.onceCommitted(observer, response));
         }
+    }
+
+    @Override
+    public void vacateNode(VacateNodeRequest request, StreamObserver<VacateNodeResponse> observer) {
+        NodeId node;
+        try {
+            node = NodeId.parse(request.getNode());
+        } catch (IllegalArgumentException unreadable) {
+            Answers.invalid(observer, "node", unreadable.getMessage());
+            return;
+        }
+        Function<RingState, VacateNodeResponse> response = ring -> VacateNodeResponse.newBuilder()
+                .setRingVersion(ring.version().packed())
+                .build();
+        core.whole().replacements().vacate(node, Answers.patience(), Answers.onceCommitted(observer, response));
     }
 }

@@ -41,6 +41,7 @@ record Overview(
     private static final String DOWN = "DOWN";
     private static final String SHUTDOWN = "SHUTDOWN";
     private static final String UNREACHABLE = "UNREACHABLE";
+    private static final String VACANT = "VACANT";
     private static final String UNKNOWN = "UNKNOWN";
     private static final String STATUS = "kvctl cluster status";
     private static final Duration LINK_BEHIND = Duration.ofMinutes(1);
@@ -90,6 +91,9 @@ record Overview(
 
     private String state(NodeEntry member) {
         NodeId id = member.id();
+        if (member.isVacant()) {
+            return VACANT;
+        }
         NodeLoad load = reports.get(id);
         if (load == null) {
             MemberView view = gossip.get(id);
@@ -267,7 +271,13 @@ record Overview(
     private Problem.@Nullable Builder problemOf(NodeEntry member) {
         return switch (state(member)) {
             case DOWN -> condition("The node is down. None of the nodes that answer can reach it.", STATUS);
-            case SHUTDOWN -> condition("The node was shut down. Start it again, or replace it.", STATUS);
+            case SHUTDOWN ->
+                condition(
+                        "The node was shut down. Start it again"
+                                + (ring.scaling().replaces() ? "." : ", or replace it."),
+                        STATUS);
+            // It has a line among the gaps of protection, with what the cluster will do.
+            case VACANT -> null;
             case UNKNOWN ->
                 condition("The node sent no report. It may be very busy, or run an earlier release.", STATUS);
             default ->

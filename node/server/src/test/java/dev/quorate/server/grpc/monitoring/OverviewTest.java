@@ -114,6 +114,15 @@ class OverviewTest {
     }
 
     @Test
+    void aVacantMemberIsNotCalledDown() {
+        ring = RING.edit().node(RING.node(IDS.get(2)).withoutDisk()).build();
+        report(1, ready().addUnreachable("n3"));
+        report(2, ready().addUnreachable("n3"));
+        assertThat(stateOfThird()).isEqualTo("VACANT");
+        assertThat(picture().getProblemsList()).isEmpty();
+    }
+
+    @Test
     void aNodeThatOthersReachIsNotDown() {
         report(1, ready().addUnreachable("n3"));
         report(2, ready());
