@@ -1,6 +1,7 @@
 package dev.quorate.cli.dev;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
@@ -119,7 +120,8 @@ final class NodeProbe {
         try {
             GetClusterResponse seen = admin(node, Stubs::getCluster);
             return seen.getMembersList().stream()
-                    .filter(member -> ids.contains(member.getId()))
+                    // A node that was replaced returns under a new id.
+                    .filter(member -> ids.contains(member.getId()) && ClusterChanges.takesPart(member))
                     .allMatch(Member::getReachable);
         } catch (CommandFailure notYet) {
             return false;

@@ -164,7 +164,7 @@ class ArchitectureTest {
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",
                                 "AcceptedConnection CertificateTime CurrentTls TransportSecurity AuditFile AuditLog",
-                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess WarmUp")
+                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess ReplacedData WarmUp")
                         .flatMap(names -> Stream.of(names.split(" ")))
                         .toList());
     }

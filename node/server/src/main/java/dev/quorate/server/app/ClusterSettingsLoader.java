@@ -12,6 +12,7 @@ import dev.quorate.server.grpc.join.JoinClient;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.DurableFile;
+import dev.quorate.server.system.FounderFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
@@ -31,6 +32,9 @@ final class ClusterSettingsLoader {
 
     private final NodeSettings settings;
     private final Path directory;
+    /** False for a founding node that has set its data aside, and so joins like any other. */
+    private final boolean isFounder;
+
     private Optional<ClusterSettings> known;
 
     /**
@@ -38,11 +42,13 @@ final class ClusterSettingsLoader {
      *
      * @throws IdentityException if the data directory belongs to another node or cluster
      */
-    ClusterSettingsLoader(NodeSettings settings) throws IdentityException {
+    ClusterSettingsLoader(NodeSettings settings) throws IOException, IdentityException {
         this.settings = settings;
         this.directory = settings.storage().directory();
-        this.known = settings.origin() instanceof NodeSettings.Founding founding
-                ? Optional.of(founded(founding, settings))
+        this.isFounder = settings.origin() instanceof NodeSettings.Founding founding
+                && !FounderFile.needsAdmission(directory, founding.node());
+        this.known = isFounder
+                ? Optional.of(founded(settings.founding(), settings))
                 : JoinedFile.SETTINGS.read(directory, ClusterSettings::decode);
         if (known.isEmpty() && Files.exists(directory.resolve(IdentityFile.NAME))) {
             throw new IdentityException(
@@ -51,7 +57,9 @@ final class ClusterSettingsLoader {
                             + JoinedFile.SETTINGS.fileName() + "' is lost: " + DamageAdvice.START_EMPTY);
         }
         if (known.isPresent()) {
-            IdentityFile.check(directory, known.get().clusterId(), known.get().node());
+            String clusterId = settings.origin()
+                    .match(file -> file.cluster().id(), joining -> known.get().clusterId());
+            IdentityFile.check(directory, clusterId, known.get().node());
         }
     }
 
@@ -92,7 +100,10 @@ final class ClusterSettingsLoader {
      */
     ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security, NodeAccess access)
             throws IOException, IdentityException, InterruptedException {
-        if (known.isEmpty() && settings.origin() instanceof NodeSettings.Joining joining) {
+        if (known.isEmpty()) {
+            NodeSettings.Joining joining = settings.asJoining()
+                    .orElseThrow(() -> new IdentityException("this founding node has set its data aside, and needs an"
+                            + " admission: set joinToken or tls.ca in its configuration, or start it with 'join'"));
             try {
                 known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security)
                         .join(JOIN_PATIENCE, access::guard));
@@ -141,8 +152,7 @@ final class ClusterSettingsLoader {
 
     /** Of the data directory, if it is new. */
     IdentityFile identity(ClusterSettings cluster, NettyEventLoop loop) throws IOException, IdentityException {
-        boolean founding = settings.origin().match(found -> true, joining -> false);
-        return founding
+        return isFounder
                 ? IdentityFile.open(directory, cluster.clusterId(), cluster.node(), loop)
                 : IdentityFile.open(
                         directory, cluster.clusterId(), cluster.node(), JoinedFile.uuidToAskUnder(directory), loop);

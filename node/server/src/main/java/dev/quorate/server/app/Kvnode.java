@@ -28,8 +28,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -130,7 +131,7 @@ public final class Kvnode extends CommandBase {
         return ConfigFile.read(file, System.getenv(), warning -> err.println("warning: " + warning));
     }
 
-    /** Returns when the process is to stop. */
+    /** Ends only by an exception. A signal ends the process in the shutdown hook. */
     private static int run(NodeSettings settings, PrintWriter out) throws Exception {
         LogSetup.nodeIs(settings.label(), settings.logLevel().name());
         Thread starter = Thread.currentThread();
@@ -142,24 +143,35 @@ public final class Kvnode extends CommandBase {
                 settings,
                 Kvnode::die,
                 known -> LogSetup.nodeIs(known.toString(), settings.logLevel().name()));
+        AtomicReference<NodeProcess> running = new AtomicReference<>(node);
         NativeHeap.trimRegularly();
-        CountDownLatch stopped = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(EXIT_OK);
         Runnable onSignal = () -> {
-            stop(node, exitCode);
-            stopped.countDown();
+            stop(Objects.requireNonNull(running.get()), exitCode);
             LogSetup.flush();
             // Otherwise the JVM would exit with the code of the signal, as after a failure.
             Runtime.getRuntime().halt(exitCode.get());
         };
         Runtime.getRuntime().addShutdownHook(new Thread(onSignal, "stop"));
-        out.println("kvnode " + node.node() + " ready client=" + node.clientAddress() + " peer=" + node.peerAddress()
+        out.println(readyLine(node) + " in " + (System.nanoTime() - START_NANOS) / 1_000_000 + " ms");
+        while (true) {
+            out.flush();
+            try {
+                node = node.awaitSuccessor();
+                running.set(node);
+                out.println(readyLine(node));
+            } catch (IOException | IdentityException | RuntimeException failed) {
+                // The hook also runs at the exit that follows, and a supervisor restarts only after a failure.
+                exitCode.set(EXIT_FAILURE);
+                throw failed;
+            }
+        }
+    }
+
+    private static String readyLine(NodeProcess node) {
+        return "kvnode " + node.node() + " ready client=" + node.clientAddress() + " peer=" + node.peerAddress()
                 + " admin=" + node.adminAddress() + " pid="
-                + ProcessHandle.current().pid() + " in "
-                + (System.nanoTime() - START_NANOS) / 1_000_000 + " ms");
-        out.flush();
-        stopped.await();
-        return exitCode.get();
+                + ProcessHandle.current().pid();
     }
 
     private static void stop(NodeProcess node, AtomicInteger exitCode) {

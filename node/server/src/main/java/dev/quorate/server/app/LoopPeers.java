@@ -8,8 +8,8 @@ import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.ring.CurrentRing;
-import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
 import dev.quorate.server.grpc.peer.ClusterSettings;
@@ -20,7 +20,6 @@ import dev.quorate.server.grpc.peer.PeerProof;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the core on one event loop with peers and linked clusters, in both directions. What concerns the whole node goes on to the
@@ -182,9 +181,9 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
 
     /** The ring of another loop may be a moment behind, and the first one gets the same refusal if it is true. */
     @Override
-    public void onRefusedAsGone(NodeId peer, String words, @Nullable NodeStatus status) {
+    public void onRefusedAsGone(NodeId peer, ConnectionEnd refusal) {
         if (isFirst) {
-            network.onRefusedAsGone(words, status);
+            network.onRefusedAsGone(refusal);
         }
     }
 }

@@ -11,7 +11,6 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
@@ -42,6 +41,7 @@ import dev.quorate.server.storage.FormerData;
 import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.system.Daemons;
+import dev.quorate.server.system.FounderFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.LogSetup;
@@ -94,6 +94,8 @@ public final class NodeProcess implements AutoCloseable {
 
     private final NodeHealth health;
     private final AtomicBoolean stopped = new AtomicBoolean();
+    private final Start start;
+    private final CompletableFuture<FormerData.Fate> dismissed = new CompletableFuture<>();
 
     private final TransportSecurity security;
     private final NodeAccess access;
@@ -138,42 +140,60 @@ public final class NodeProcess implements AutoCloseable {
 
     static NodeProcess start(NodeSettings settings, NodeTiming timing, FatalErrors fatal, Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
-        LmdbStorage.loadLibrary(settings.storage().directory());
-        Path directory = settings.storage().directory();
-        NettyEventLoop loop = new NettyEventLoop(
-                "node-" + settings.label(),
-                thrown -> fatal.stopProcess(
-                        "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
-        try {
-            FormerData.complete(directory);
-            FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
-            return new NodeProcess(settings, timing, loop, fatal, named);
-        } catch (FormerMember former) {
-            loop.stop();
-            FormerData.moveAside(settings.storage().directory(), former.node, former.status);
-            return start(settings, timing, fatal, named);
-        } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
-            loop.stop();
-            throw failed;
+        return new Start(settings, timing, fatal, named).run();
+    }
+
+    /** All that a start needs, so that it can be repeated on an empty disk. */
+    private record Start(NodeSettings settings, NodeTiming timing, FatalErrors fatal, Consumer<NodeId> named) {
+        NodeProcess run() throws IOException, IdentityException, InterruptedException {
+            Path directory = settings.storage().directory();
+            LmdbStorage.loadLibrary(directory);
+            NettyEventLoop loop = new NettyEventLoop(
+                    "node-" + settings.label(),
+                    thrown -> fatal.stopProcess(
+                            "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
+            try {
+                FormerData.complete(directory);
+                FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
+                return new NodeProcess(this, loop);
+            } catch (FormerMember former) {
+                loop.stop();
+                return runWithout(former.node, former.fate);
+            } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
+                loop.stop();
+                throw failed;
+            }
+        }
+
+        /** Sets the data of that node aside first. */
+        NodeProcess runWithout(NodeId former, FormerData.Fate fate)
+                throws IOException, IdentityException, InterruptedException {
+            if (settings.origin() instanceof NodeSettings.Founding founding) {
+                FounderFile.write(settings.storage().directory(), founding.node());
+            }
+            FormerData.moveAside(settings.storage().directory(), former, fate);
+            return run();
         }
     }
 
-    /** The data directory belongs to a node that has left or was removed, and the configuration lets it join as a new one. */
+    /** The cluster no longer wants the data directory, and the node may join with an empty one. */
     private static final class FormerMember extends IOException {
         private static final long serialVersionUID = 1L;
 
         private final transient NodeId node;
-        private final NodeStatus status;
+        private final FormerData.Fate fate;
 
-        FormerMember(NodeId node, NodeStatus status) {
+        FormerMember(NodeId node, FormerData.Fate fate) {
             this.node = node;
-            this.status = status;
+            this.fate = fate;
         }
     }
 
-    private NodeProcess(
-            NodeSettings given, NodeTiming timing, NettyEventLoop loop, FatalErrors fatal, Consumer<NodeId> named)
-            throws IOException, IdentityException, InterruptedException {
+    private NodeProcess(Start start, NettyEventLoop loop) throws IOException, IdentityException, InterruptedException {
+        NodeSettings given = start.settings;
+        NodeTiming timing = start.timing;
+        FatalErrors fatal = start.fatal;
+        this.start = start;
         this.loop = loop;
         LoopMetrics metrics = new LoopMetrics();
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
@@ -194,7 +214,7 @@ public final class NodeProcess implements AutoCloseable {
             }
             ClusterSettings cluster = loader.obtain(loop, security, access);
             this.self = cluster.node();
-            named.accept(self);
+            start.named.accept(self);
             loop.rename("node-" + self);
             this.settings = loader.effective(cluster);
             storage.expectRecordsOf((long) settings.replication().maxSiblings()
@@ -252,14 +272,13 @@ public final class NodeProcess implements AutoCloseable {
             Optional<String> joinToken = loader.joinToken(cluster);
             listen(peers, undo, index -> servers.get(index).listenForPeers(joinToken, health.service(index)));
             connectAndServe(cluster);
-            // No peer may have been reached so far. Only a start can set the data aside.
-            runOnLoop(() -> network.whenNeverWelcome(() -> {
-                if (joinsAgain(core.whole().ring().state())) {
-                    fatal.stopProcess(
-                            self + " is no longer a member. Next: start the node again; it joins as a new one",
-                            new IdentityException(network.goneBecause()));
-                }
-            }));
+            ReplacedData replaced = new ReplacedData(
+                    self, settings.storage(), () -> storage.space().usedBytes(), core, loop);
+            runOnLoop(() -> {
+                replaced.watch(metrics);
+                // No peer may have been reached so far, and a node that is cut off later can be replaced while it runs.
+                network.onDismissal(() -> startsOverAs(true).ifPresent(dismissed::complete));
+            });
 
             List<BindableService> forAdmins = adminServices(cluster, addressBook);
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
@@ -369,8 +388,7 @@ public final class NodeProcess implements AutoCloseable {
                 if (before.table().slotsOf(self) == 0 && now.table().slotsOf(self) > 0) {
                     Daemons.thread(
                                     "former-data",
-                                    () -> FormerData.deleteThatOfLeavers(
-                                            settings.storage().directory()))
+                                    () -> FormerData.delete(settings.storage().directory(), FormerData.Fate.LEFT))
                             .start();
                 }
             });
@@ -399,19 +417,37 @@ public final class NodeProcess implements AutoCloseable {
 
     private void requireWelcome(ClusterSettings cluster) throws FormerMember, IdentityException, InterruptedException {
         RingState ring = onLoop(core.whole().ring()::state);
-        Optional<NodeStatus> gone = onLoop(() -> Optional.ofNullable(network.goneAs()));
-        if (gone.isPresent() && joinsAgain(ring)) {
-            throw new FormerMember(self, gone.get());
+        // Read first: a refusal that arrives in between must not end the start as an error.
+        String refused = onLoop(network::goneBecause);
+        Optional<FormerData.Fate> former = onLoop(() -> startsOverAs(false));
+        if (former.isPresent()) {
+            throw new FormerMember(self, former.get());
         }
         ClusterSettingsLoader.requireMember(cluster, ring);
-        String refused = onLoop(network::goneBecause);
         if (!refused.isEmpty()) {
             throw new IdentityException(refused);
         }
     }
 
-    private boolean joinsAgain(RingState ring) {
-        return ring.allows(Feature.DISKS) && settings.origin().match(founding -> false, NodeSettings.Joining::again);
+    private Optional<FormerData.Fate> startsOverAs(boolean hasStarted) {
+        RingState ring = core.whole().ring().state();
+        return network.dismissal(hasStarted).flatMap(dismissal -> dismissal.startsOverAs(settings, ring));
+    }
+
+    /**
+     * Waits until the cluster has given up this node's disk and lets it return, which may never happen. Then stops this node, sets its data aside, and starts
+     * another one in its place.
+     */
+    NodeProcess awaitSuccessor() throws IOException, IdentityException, InterruptedException {
+        FormerData.Fate fate;
+        try {
+            fate = dismissed.get();
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        LOG.warn("the cluster no longer wants the data of {}, so the node starts again with an empty disk", self);
+        close();
+        return start.runWithout(self, fate);
     }
 
     private boolean serves() {
@@ -472,7 +508,7 @@ public final class NodeProcess implements AutoCloseable {
      * served until the node's own operations are complete. Only the first call has an effect; not on the loop.
      */
     @Override
-    public void close() throws IOException, InterruptedException {
+    public synchronized void close() throws IOException, InterruptedException {
         if (!stopped.compareAndSet(false, true)) {
             return;
         }

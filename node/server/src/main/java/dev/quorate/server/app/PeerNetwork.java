@@ -9,12 +9,15 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.server.grpc.Comeback;
+import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
 import dev.quorate.server.grpc.peer.PeerGrpcTransport;
 import dev.quorate.server.grpc.peer.PeerProof;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,9 +38,10 @@ final class PeerNetwork {
     private final CurrentRing ring;
     private List<LoopPeers> byLoop = List.of();
     private String goneBecause = "";
-    private @Nullable NodeStatus goneAs;
+    // The first of a peer. A peer with an earlier ring must not overrule it.
+    private @Nullable ConnectionEnd refusal;
     private boolean welcomed;
-    private Runnable onNeverWelcome = () -> {};
+    private Runnable onDismissal = () -> {};
 
     PeerNetwork(NodeId self, LoopAdapters ofFirstLoop, AddressBook addressBook, NodeCore core) {
         this.self = self;
@@ -51,9 +55,18 @@ final class PeerNetwork {
     /** @param started those of all loops */
     void start(List<LoopPeers> started) {
         byLoop = started;
-        core.whole().topology().onOldCopy(floor -> stopServing(ClusterIdentity.oldCopy(self.toString(), floor)));
+        core.whole().topology().onOldCopy(this::onOldCopy);
         publishDisk();
         started.get(Loops.FIRST).findMembers();
+    }
+
+    private void onOldCopy(RingVersion floor) {
+        stopServing(ClusterIdentity.oldCopy(self.toString(), floor));
+        // This disk does not store the later ring, so only the refusal of a new greeting tells what to do.
+        context.loop()
+                .execute(() -> addressBook.peers().keySet().stream()
+                        .filter(transport::reachable)
+                        .forEach(peer -> transport.reconnect(peer, "the disk of this node is out of date")));
     }
 
     private void publishDisk() {
@@ -98,10 +111,27 @@ final class PeerNetwork {
     }
 
     /** LEFT or REMOVED if the ring of this node or of a peer says so; else null. */
-    @Nullable
-    NodeStatus goneAs() {
-        NodeStatus own = ring.state().statusOf(self);
-        return own == null || own.isActive() ? goneAs : own;
+    private @Nullable NodeStatus goneAs() {
+        if (ring.state().isGone(self)) {
+            return ring.state().statusOf(self);
+        }
+        return refusal == null ? null : refusal.status();
+    }
+
+    /**
+     * Empty while neither the ring of this node nor a peer has dismissed it.
+     *
+     * @param hasStarted whether the start of this process is complete
+     */
+    Optional<Dismissal> dismissal(boolean hasStarted) {
+        if (refusal == null && !ring.state().isGone(self)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Dismissal(
+                goneAs(),
+                refusal == null ? Comeback.afterRemoval(ring.state(), self) : refusal.comeback(),
+                hasStarted && welcomed,
+                core.whole().topology().mayHoldRecords()));
     }
 
     /** Connects to new nodes, and disconnects from removed ones. */
@@ -115,8 +145,12 @@ final class PeerNetwork {
                 context.loop().after(PARTING, () -> partFrom(entry.id()));
             } else if (now.hasReplaced(entry.id(), entry.uuid())) {
                 // The process on the former disk may still be connected. Its next greeting is refused.
-                transport.reconnect(entry.id(), "it has a new disk");
-                endStreamsOf(entry.id(), "Another disk has taken the place of " + entry.id() + ".");
+                boolean isVacant = now.isVacant(entry.id());
+                transport.reconnect(entry.id(), isVacant ? "it is vacant" : "it has a new disk");
+                endStreamsOf(
+                        entry.id(),
+                        (isVacant ? "The cluster has given up the disk of " : "Another disk has taken the place of ")
+                                + entry.id() + ".");
             } else if (before.level() != now.level()
                     && transport.reachable(entry.id())
                     && transport.levelOf(entry.id()) < now.level()) {
@@ -129,6 +163,9 @@ final class PeerNetwork {
                 endStreamsOf(entry.id(), "This node has received the ring.");
             }
         }
+        if (now.isGone(self)) {
+            onDismissal.run();
+        }
     }
 
     private void partFrom(NodeId node) {
@@ -136,16 +173,10 @@ final class PeerNetwork {
         endStreamsOf(node, node + " is no longer a member of the cluster.");
     }
 
-    /** Runs the task if the first peer that answers says that this node has left or was removed; at once if that has happened. */
-    void whenNeverWelcome(Runnable task) {
-        onNeverWelcome = task;
-        reportIfNeverWelcome();
-    }
-
-    private void reportIfNeverWelcome() {
-        if (goneAs != null && !welcomed) {
-            onNeverWelcome.run();
-        }
+    /** Runs the task now, and whenever {@link #dismissal} may have changed. */
+    void onDismissal(Runnable task) {
+        onDismissal = task;
+        task.run();
     }
 
     void onRingVersion(NodeId peer, long packedVersion) {
@@ -163,12 +194,12 @@ final class PeerNetwork {
         core.whole().topology().found(peer, there.uuid(), there.addresses());
     }
 
-    void onRefusedAsGone(String words, @Nullable NodeStatus status) {
-        if (goneBecause.isEmpty()) {
-            goneAs = status;
+    void onRefusedAsGone(ConnectionEnd end) {
+        if (refusal == null) {
+            refusal = end;
         }
-        stopServing(words);
-        reportIfNeverWelcome();
+        stopServing(end.toString());
+        onDismissal.run();
     }
 
     private void stopServing(String words) {

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.server.grpc.Comeback;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +81,11 @@ final class RingLog {
                         entry.status(),
                         entry.peerAddress());
             } else if (former.status() != entry.status() && entry.status() == NodeStatus.REMOVED) {
-                LOG.warn("ring {}: {} is REMOVED, was {}; other nodes replace it", now.version(), entry.id(), former.status());
+                LOG.warn(
+                        "ring {}: {} is REMOVED, was {}; other nodes replace it",
+                        now.version(),
+                        entry.id(),
+                        former.status());
             } else if (entry.isVacant() && !former.isVacant()) {
                 LOG.warn(
                         "ring {}: {} is vacant: the cluster has given up its disk. Its keys lack a replica until its machine, or a new one, starts",
@@ -151,7 +156,11 @@ final class RingLog {
                 && !own.status().isActive()
                 && former != null
                 && former.status().isActive();
-        if (gone) {
+        if (gone && Comeback.afterRemoval(now, self) != Comeback.NONE) {
+            LOG.warn(
+                    "{} was replaced. Unless it joins again by itself, stop it; to use it again, start it with 'join' and an empty storage.dir",
+                    self);
+        } else if (gone) {
             LOG.warn(
                     "{} is no longer a member of the cluster: stop it; to use it again, start it with 'join' and an empty storage.dir",
                     self);

@@ -113,7 +113,7 @@ public record NodeSettings(
      * @param seeds peer addresses of members
      * @param token proves that it may join; empty if its certificate does
      * @param ownReplication whether the file says how to replicate; else the cluster does
-     * @param again whether a node that has left or was removed joins as a new one at its next start
+     * @param again whether a node that has left, was removed, or whose disk the cluster has given up, asks for admission again
      */
     public record Joining(
             List<Address> seeds,
@@ -211,6 +211,29 @@ public record NodeSettings(
     /** The node in log lines, also before a node that joins has its id. */
     public String label() {
         return origin.match(founding -> founding.node().toString(), joining -> "joining");
+    }
+
+    /** How this node asks for admission. A founding node asks the other founders; empty if there are none, or it has neither a token nor a certificate. */
+    public Optional<Joining> asJoining() {
+        return origin.match(this::founderAsJoining, Optional::of);
+    }
+
+    private Optional<Joining> founderAsJoining(Founding founding) {
+        List<Address> seeds = founding.members().stream()
+                .filter(member -> !member.id().equals(founding.node()))
+                .map(member -> member.via().orElse(member.peer()))
+                .toList();
+        if (seeds.isEmpty() || (joinToken.isEmpty() && tls.isEmpty())) {
+            return Optional.empty();
+        }
+        Member own = founding.self().placement();
+        return Optional.of(new Joining(
+                seeds,
+                joinToken.orElse(""),
+                new Placement(own.weight(), own.datacenter(), own.rack(), own.host()),
+                founding.addresses().with(Address::advertised),
+                true,
+                true));
     }
 
     /** Call for a founding node only. */

@@ -10,14 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Why a connection between two nodes ended, or was refused. The text is for the operators of both.
  *
  * @param status of a node that has left or was removed; null for other causes, and from earlier releases
+ * @param comeback what a node does that is refused with {@link Reason#NODE_REMOVED}
  */
 public record ConnectionEnd(
-        Reason reason, String text, @Nullable NodeStatus status) {
+        Reason reason, String text, @Nullable NodeStatus status, Comeback comeback) {
     /** With these words a node of any release ends its streams when it is stopped in good order. */
     public static final String SHUTTING_DOWN = "The node is shutting down.";
 
     public ConnectionEnd(Reason reason, String text) {
-        this(reason, text, null);
+        this(reason, text, null, Comeback.NONE);
+    }
+
+    /** For a node that is a member, but not with the disk that it has. */
+    public static ConnectionEnd ofDisk(String text, Comeback comeback) {
+        return new ConnectionEnd(Reason.NODE_REMOVED, text, null, comeback);
     }
 
     /** Refusals have the names of their published reasons. */
@@ -41,7 +47,14 @@ public record ConnectionEnd(
                 case "REMOVED" -> NodeStatus.REMOVED;
                 default -> null;
             };
-            return removed ? new ConnectionEnd(Reason.NODE_REMOVED, description, gone) : mismatch(description);
+            Comeback comeback = switch (StatusMapping.detailOf(thrown, "comeback")) {
+                case "KEEPING_DATA" -> Comeback.KEEPING_DATA;
+                case "DATA_EXPENDABLE" -> Comeback.DATA_EXPENDABLE;
+                default -> Comeback.NONE;
+            };
+            return removed
+                    ? new ConnectionEnd(Reason.NODE_REMOVED, description, gone, comeback)
+                    : mismatch(description);
         }
         if (status.getCode() != Status.Code.UNAVAILABLE) {
             return closed(address + " ended the stream with " + status.getCode() + ": " + description);

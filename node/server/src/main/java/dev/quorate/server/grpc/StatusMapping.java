@@ -69,14 +69,19 @@ public final class StatusMapping {
         return switch (end.reason()) {
             case CLOSED -> streamEnded(end.text());
             case CLUSTER_MISMATCH -> clusterMismatch(end.text());
-            case NODE_REMOVED ->
-                status(
-                        refused(end.text()),
-                        "NODE_REMOVED",
-                        end.status() == null
-                                ? Map.of()
-                                : Map.of("status", end.status().name()));
+            case NODE_REMOVED -> status(refused(end.text()), "NODE_REMOVED", detailsOf(end));
         };
+    }
+
+    private static Map<String, String> detailsOf(ConnectionEnd end) {
+        Map<String, String> details = new TreeMap<>();
+        if (end.status() != null) {
+            details.put("status", end.status().name());
+        }
+        if (end.comeback() != Comeback.NONE) {
+            details.put("comeback", end.comeback().name());
+        }
+        return details;
     }
 
     /** A node may not join. */

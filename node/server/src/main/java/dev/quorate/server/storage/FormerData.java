@@ -1,13 +1,13 @@
 package dev.quorate.server.storage;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
 import dev.quorate.server.system.RecoverFile;
 import dev.quorate.server.system.SalvageFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data of a node that has left or was removed. It moves into a folder of the data directory, which may be a mount and cannot be renamed, so that the
- * node can join as a new one.
+ * Data that the cluster no longer wants from this node. It moves into a folder of the data directory, which may be a mount and cannot be renamed, so that the
+ * node can join with an empty disk.
  */
 public final class FormerData {
     private static final Logger LOG = LoggerFactory.getLogger(FormerData.class);
@@ -32,19 +32,31 @@ public final class FormerData {
     /** Names the folder while files move, so that a start after a crash completes the move. */
     private static final String MARK = "moving-aside";
 
-    private static final String LEAVERS = "left-n[0-9]*";
-
     private static final String OWN_FILES = "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + SalvageFile.NAME
             + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + "," + JoinedFile.SETTINGS.fileName() + ","
             + JoinedFile.VOTES.fileName() + "}";
 
+    /** Why the data was set aside. Its folder is named for that and for the node, such as {@code left-n4}. */
+    public enum Fate {
+        /** The node had handed over all its data. */
+        LEFT,
+        /** It may hold writes that exist nowhere else, so only an operator deletes it. */
+        REMOVED,
+        /** The cluster gave it up while the other owners had their data. */
+        REPLACED;
+
+        private String prefix() {
+            return name().toLowerCase(Locale.ROOT) + "-";
+        }
+    }
+
     private FormerData() {}
 
     /** Call with the storage closed. */
-    public static void moveAside(Path directory, NodeId node, NodeStatus status) throws IOException {
-        String wanted = status.name().toLowerCase(Locale.ROOT) + "-" + node;
+    public static void moveAside(Path directory, NodeId node, Fate fate) throws IOException {
+        String wanted = fate.prefix() + node;
         String name = wanted;
-        // From an earlier cluster.
+        // From an earlier cluster, or an earlier disk of this member.
         for (int number = 2; Files.exists(directory.resolve(name)); number++) {
             name = wanted + "." + number;
         }
@@ -68,27 +80,34 @@ public final class FormerData {
             sync(directory);
             Files.delete(mark);
             sync(directory);
-            LOG.warn("moved the data of the former node to {}; this one joins as a new node", folder);
+            LOG.warn("moved the former data to {}; this node asks the cluster to admit it with an empty disk", folder);
         }
     }
 
     /** Deletes the data of a node that left at once if its successor could not hold as much beside it, and so might never get a slot. */
     public static void makeRoom(Path directory, long freeBytes) throws IOException {
-        long bytes = 0;
-        for (Path folder : Files.isDirectory(directory) ? list(directory, LEAVERS) : List.<Path>of()) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                bytes += files.mapToLong(file -> file.toFile().length()).sum();
-            }
-        }
-        if (bytes > freeBytes) {
-            deleteThatOfLeavers(directory);
+        if (bytes(directory, Fate.LEFT) > freeBytes) {
+            delete(directory, Fate.LEFT);
         }
     }
 
-    /** A node that left had handed over all its data. That of a removed one may hold writes that exist nowhere else, and stays. */
-    public static void deleteThatOfLeavers(Path directory) {
+    /** The size of all data with that fate; 0 if there is none. */
+    public static long bytes(Path directory, Fate fate) throws IOException {
+        long bytes = 0;
+        for (Path folder : folders(directory, fate)) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                bytes += files.filter(Files::isRegularFile)
+                        .mapToLong(file -> file.toFile().length())
+                        .sum();
+            }
+        }
+        return bytes;
+    }
+
+    /** Returns false, after a warning, if some of it is left. */
+    public static boolean delete(Path directory, Fate fate) {
         try {
-            for (Path folder : list(directory, LEAVERS)) {
+            for (Path folder : folders(directory, fate)) {
                 try (Stream<Path> files = Files.walk(folder)) {
                     for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                         Files.delete(file);
@@ -96,9 +115,15 @@ public final class FormerData {
                 }
                 LOG.info("deleted {}", folder);
             }
-        } catch (IOException failed) {
-            LOG.warn("cannot delete the data of a node that left, in {}: {}", directory, failed.toString());
+            return true;
+        } catch (IOException | UncheckedIOException failed) {
+            LOG.warn("cannot delete the former data in {}: {}", directory, failed.toString());
+            return false;
         }
+    }
+
+    private static List<Path> folders(Path directory, Fate fate) throws IOException {
+        return Files.isDirectory(directory) ? list(directory, fate.prefix() + "n[0-9]*") : List.of();
     }
 
     private static List<Path> list(Path directory, String glob) throws IOException {

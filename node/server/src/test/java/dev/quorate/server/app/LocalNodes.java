@@ -180,6 +180,17 @@ final class LocalNodes implements AutoCloseable {
         return start;
     }
 
+    /** Does what {@code kvnode} does with a node that runs: waits until its disk is given up, and starts it with an empty one. */
+    NodeProcess awaitSuccessor(int number) throws Exception {
+        FutureTask<NodeProcess> start = new FutureTask<>(() -> {
+            NodeProcess successor = running.get(number).awaitSuccessor();
+            running.put(number, successor);
+            return successor;
+        });
+        new Thread(threads, start, "start-n" + number).start();
+        return outcome(start);
+    }
+
     private static NodeProcess outcome(Future<NodeProcess> start) throws Exception {
         try {
             return start.get();

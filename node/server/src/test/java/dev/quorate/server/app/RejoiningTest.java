@@ -85,14 +85,13 @@ class RejoiningTest {
     }
 
     @Test
-    void aNodeThatReachesNoPeerAtItsStartEndsWhenOneRefusesIt() throws Exception {
+    void aNodeThatReachesNoPeerAtItsStartJoinsAsANewOneWhenAPeerRefusesIt() throws Exception {
         nodes.stop(1);
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n2");
         nodes.startWith(1, founderYaml);
 
-        awaitNodes().until(() -> !nodes.fatal.isEmpty());
-        assertThat(nodes.fatal.peek()).contains("n2 is no longer a member", "joins as a new one");
-        nodes.stop(2);
-        assertThat(nodes.startWith(2, yaml).node()).hasToString("n3");
+        assertThat(nodes.awaitSuccessor(2).node()).hasToString("n3");
+        assertThat(folder.resolve("n2/data/left-n2")).isDirectory();
+        assertThat(nodes.fatal).isEmpty();
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.server.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,15 +24,15 @@ class FormerDataTest {
     }
 
     @Test
-    void onlyTheDataOfANodeThatLeftIsEverDeleted() throws IOException {
-        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+    void deletingTheDataOfLeaversKeepsThatOfRemovedNodes() throws IOException {
+        FormerData.moveAside(directory, NODE, FormerData.Fate.REMOVED);
         fill();
-        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+        FormerData.moveAside(directory, NODE, FormerData.Fate.REMOVED);
         fill();
-        FormerData.moveAside(directory, NODE, NodeStatus.LEFT);
+        FormerData.moveAside(directory, NODE, FormerData.Fate.LEFT);
         assertThat(directory.resolve("left-n4/joined")).exists();
 
-        FormerData.deleteThatOfLeavers(directory);
+        FormerData.delete(directory, FormerData.Fate.LEFT);
 
         assertThat(directory.toFile().list())
                 .containsExactlyInAnyOrder("LOCK", "lost+found", "removed-n4", "removed-n4.2");
@@ -42,9 +41,11 @@ class FormerDataTest {
 
     @Test
     void theDataOfANodeThatLeftGoesAtOnceIfItsSuccessorNeedsTheRoom() throws IOException {
-        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+        FormerData.moveAside(directory, NODE, FormerData.Fate.REPLACED);
         fill();
-        FormerData.moveAside(directory, NODE, NodeStatus.LEFT);
+        FormerData.moveAside(directory, NODE, FormerData.Fate.REMOVED);
+        fill();
+        FormerData.moveAside(directory, NODE, FormerData.Fate.LEFT);
         long bytes = "records".length() + "settings".length();
 
         FormerData.makeRoom(directory, 1 << 20);
@@ -52,6 +53,7 @@ class FormerDataTest {
 
         FormerData.makeRoom(directory, bytes - 1);
         assertThat(directory.resolve("left-n4")).doesNotExist();
+        assertThat(FormerData.bytes(directory, FormerData.Fate.REPLACED)).isEqualTo(bytes);
         assertThat(directory.resolve("removed-n4/lmdb/data.mdb")).hasContent("records");
     }
 

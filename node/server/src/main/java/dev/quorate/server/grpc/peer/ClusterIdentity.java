@@ -13,6 +13,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.server.grpc.Comeback;
 import dev.quorate.server.grpc.ConnectionEnd;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -164,22 +165,25 @@ public record ClusterIdentity(
         if (greeting.getNode() <= 0 || greeting.getNode() == self.number()) {
             return mismatch(other + " is no other member of this cluster as node " + self + " knows it: check members");
         }
-        NodeStatus status = state.statusOf(new NodeId(greeting.getNode()));
+        NodeId node = new NodeId(greeting.getNode());
+        NodeStatus status = state.statusOf(node);
         if (status != null && !status.isActive()) {
             return Optional.of(new ConnectionEnd(
                     ConnectionEnd.Reason.NODE_REMOVED,
                     other + (status == NodeStatus.LEFT ? " has left" : " was removed from")
                             + " this cluster (ring " + state.version() + " of node " + self
                             + "): stop it; to use it again, start it with 'join' and an empty storage.dir",
-                    status));
+                    status,
+                    Comeback.afterRemoval(state, node)));
         }
         // Under a later ring it may be the successor, of which this node has not heard yet.
         if (Long.compareUnsigned(theirs, own) <= 0
-                && state.hasReplaced(
-                        new NodeId(greeting.getNode()),
-                        greeting.getWhereabouts().getUuid())
+                && state.hasReplaced(node, greeting.getWhereabouts().getUuid())
                 && greeting.hasWhereabouts()) {
-            return Optional.of(new ConnectionEnd(ConnectionEnd.Reason.NODE_REMOVED, replacedDisk(other)));
+            return Optional.of(
+                    state.isVacant(node)
+                            ? ConnectionEnd.ofDisk(vacant(other), Comeback.DATA_EXPENDABLE)
+                            : ConnectionEnd.ofDisk(replacedDisk(other), Comeback.NONE));
         }
         if (levelOf(greeting.getLevel()) < state.level()) {
             return mismatch(other + " runs a release that supports only level " + levelOf(greeting.getLevel())
@@ -187,8 +191,9 @@ public record ClusterIdentity(
                     + ": install the release of the other nodes there");
         }
         if (greeting.getHoldsRecords() && Long.compareUnsigned(theirs, state.floor()) < 0) {
-            return Optional.of(new ConnectionEnd(
-                    ConnectionEnd.Reason.NODE_REMOVED, oldCopy(other, RingVersion.ofPacked(state.floor()))));
+            return Optional.of(ConnectionEnd.ofDisk(
+                    oldCopy(other, RingVersion.ofPacked(state.floor())),
+                    state.scaling().replaces() ? Comeback.DATA_EXPENDABLE : Comeback.NONE));
         }
         // A node with a later ring may be a member there; an earlier ring proves nothing.
         if (status == null && Long.compareUnsigned(theirs, own) <= 0) {
@@ -200,6 +205,12 @@ public record ClusterIdentity(
                             + state.version() + ": configure the same in both");
         }
         return Optional.empty();
+    }
+
+    /** Why a node must not serve whose disk the cluster has given up, and the next step if it cannot ask for admission itself (rules.md V6). */
+    private static String vacant(String node) {
+        return node + " is vacant: the cluster has given up this data directory. Unless the node joins again by itself,"
+                + " start it with 'join' and an empty storage.dir; at the same peer address it keeps its id";
     }
 
     /** Why a node must not serve whose place another data directory has taken, and the next step (rules.md F5). */

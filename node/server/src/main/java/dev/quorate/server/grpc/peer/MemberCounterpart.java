@@ -59,7 +59,7 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     @Override
     public ConnectionEnd refused(ConnectionEnd end, String address) {
         if (end.reason() == ConnectionEnd.Reason.NODE_REMOVED) {
-            events.onRefusedAsGone(peer, end.toString(), end.status());
+            events.onRefusedAsGone(peer, end);
         }
         return end;
     }

@@ -2,8 +2,7 @@ package dev.quorate.server.grpc.peer;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
-import dev.quorate.core.ring.NodeStatus;
-import org.jspecify.annotations.Nullable;
+import dev.quorate.server.grpc.ConnectionEnd;
 
 /** Receives the events of the transport, on the event loop. */
 public interface PeerEvents {
@@ -28,6 +27,6 @@ public interface PeerEvents {
     /** The peer proved its identity over a new connection, and reported its addresses. */
     void onFound(NodeId peer, PeerProof.Location there);
 
-    /** The peer has a ring in which this node is no longer a member: it has that status there, or with null its disk is not welcome. */
-    void onRefusedAsGone(NodeId peer, String words, @Nullable NodeStatus status);
+    /** The peer has a ring in which this node is no longer a member, or in which its disk is not welcome. */
+    void onRefusedAsGone(NodeId peer, ConnectionEnd refusal);
 }

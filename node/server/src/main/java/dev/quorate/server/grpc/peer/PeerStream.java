@@ -19,6 +19,7 @@ import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.PeerRefusal;
+import dev.quorate.server.grpc.Comeback;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
@@ -178,8 +179,10 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             refuse(PeerPortGuard.notANode());
             return null;
         }
-        Optional<ConnectionEnd> objection =
-                service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
+        Optional<ConnectionEnd> objection = service.identity
+                .objectionTo(greeting)
+                .map(end -> unlessTwin(greeting, end))
+                .or(() -> objectionToTwin(greeting));
         if (objection.isPresent()) {
             // A member that looks for another one tries every seed, and logs a wrong address itself.
             boolean seeksAnother = greeting.getClusterId().equals(service.identity.clusterId())
@@ -305,6 +308,14 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
                         "another process already runs as " + from + " (it reports the address '" + living.address
                                 + "', this one '" + greeting.getWhereabouts().getPeerAddress()
                                 + "'): stop one of them, or configure another node id and data directory for it"));
+    }
+
+    /** A copy that runs beside the member must not ask for that member's place, which it would get at the member's next restart. */
+    private ConnectionEnd unlessTwin(PeerGreeting greeting, ConnectionEnd refusal) {
+        boolean isTwin = refusal.comeback() != Comeback.NONE
+                && refusal.status() == null
+                && objectionToTwin(greeting).isPresent();
+        return isTwin ? ConnectionEnd.ofDisk(refusal.text(), Comeback.NONE) : refusal;
     }
 
     private void begin(RequestSink to, PeerOperation operation) {

@@ -12,6 +12,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.server.grpc.ConnectionEnd;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -100,8 +101,8 @@ public final class PeerFixture {
         }
 
         @Override
-        public void onRefusedAsGone(NodeId peer, String words, NodeStatus status) {
-            events.add(words);
+        public void onRefusedAsGone(NodeId peer, ConnectionEnd refusal) {
+            events.add(refusal.toString());
         }
     }
 }

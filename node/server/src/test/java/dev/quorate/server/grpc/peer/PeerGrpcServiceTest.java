@@ -14,12 +14,14 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.version.Actor;
@@ -34,6 +36,8 @@ import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.PeerRefusal;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import dev.quorate.server.grpc.Comeback;
+import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.metrics.LoopMetrics;
@@ -55,6 +59,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -321,6 +326,49 @@ class PeerGrpcServiceTest {
         Caller moved = new Caller();
         moved.out.onNext(greetingFrom(2, "elsewhere:7401"));
         assertThat(moved.next().hasGreeting()).as("the same process").isTrue();
+    }
+
+    @Test
+    void aCopyBelowTheFloorMayStartOverOnlyWithReplaceAfterAndNeverBesideTheRunningNode() throws Exception {
+        stoppedAt = new SystemClock().nanos();
+        Caller running = new Caller();
+        running.out.onNext(greetingFrom(1, "h2:7401"));
+        assertThat(running.next().hasGreeting()).isTrue();
+        change(edit -> edit.level(Feature.LATEST_LEVEL));
+        change(edit -> edit.floor(ring.state().version().packed()));
+        assertThat(comebackOf(1)).isEqualTo(Comeback.NONE);
+
+        change(edit -> edit.scaling(ScalingSettings.DEFAULTS.withReplaceAfter(Duration.ofHours(2))));
+        assertThat(comebackOf(2)).as("another process").isEqualTo(Comeback.NONE);
+        assertThat(comebackOf(1)).isEqualTo(Comeback.DATA_EXPENDABLE);
+    }
+
+    @Test
+    void aVacantMemberMayStartOverUntilAnotherDiskHasItsPlace() throws Exception {
+        NodeEntry second = ring.state().node(N2);
+        change(edit -> edit.level(Feature.LATEST_LEVEL).node(second.withoutDisk()));
+        assertThat(comebackOf(1)).isEqualTo(Comeback.DATA_EXPENDABLE);
+
+        change(edit -> edit.scaling(ScalingSettings.DEFAULTS.withReplaceAfter(Duration.ofHours(2)))
+                .floor(ring.state().version().packed())
+                .node(new NodeEntry(second.placement(), "next", "h2:7400", "h2:7401", "h2:7402", second.status())));
+        assertThat(comebackOf(1)).isEqualTo(Comeback.NONE);
+    }
+
+    private void change(UnaryOperator<RingEdit> change) throws Exception {
+        assertThat(loop.<Boolean>ask(
+                        Patience.LIMIT,
+                        () -> ring.adopt(change.apply(ring.state().edit()).build())))
+                .isTrue();
+    }
+
+    /** For a process of n2 that has the first ring. */
+    private Comeback comebackOf(long boot) throws Exception {
+        Caller caller = new Caller();
+        caller.out.onNext(greetingFrom(boot, "h2:7401"));
+        ConnectionEnd refusal = ConnectionEnd.of("h1:7401", caller.broken());
+        assertThat(refusal.reason()).isEqualTo(ConnectionEnd.Reason.NODE_REMOVED);
+        return refusal.comeback();
     }
 
     private static ExchangeRequest greetingFrom(long boot, String address) {
