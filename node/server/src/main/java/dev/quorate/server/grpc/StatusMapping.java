@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
+import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
@@ -37,6 +38,9 @@ public final class StatusMapping {
     }
 
     private static final String NO_CLUSTER = "no cluster";
+
+    private static final String WAITS_FOR_NODES = "collection_waits_for_nodes";
+    private static final String WAITS_FOR_LINKS = "collection_waits_for_links";
 
     private StatusMapping() {}
 
@@ -572,8 +576,8 @@ public final class StatusMapping {
                 new Form(
                         Code.RESOURCE_EXHAUSTED,
                         "The disk" + d.in(" of ", "node", "")
-                                + " is nearly full. Nothing was written; reads and deletes still work. Free space or add"
-                                + " nodes.");
+                                + " is nearly full. Nothing was written; reads and deletes still work. "
+                                + adviceOnFullDisk(d));
             case RECORD_CORRUPT ->
                 new Form(
                         Code.DATA_LOSS,
@@ -587,6 +591,27 @@ public final class StatusMapping {
                         "The deadline passed" + d.in(" while waiting for ", "node", "") + d.in(": ", "cause", "") + ". "
                                 + advice.afterDeadline());
         };
+    }
+
+    /** A node or link that holds the collection up here does so on every node, so it may be the cause of another node's full disk too. */
+    public static Failure withWaitingCollection(Failure full, Collector.CollectionStatus collection) {
+        if (collection.overdueSeconds() == 0) {
+            return full;
+        }
+        if (!collection.nodes().isEmpty()) {
+            return full.with(WAITS_FOR_NODES, collection.nodes());
+        }
+        return collection.links().isEmpty() ? full : full.with(WAITS_FOR_LINKS, collection.links());
+    }
+
+    private static String adviceOnFullDisk(Details d) {
+        String kept = "Deleted and expired keys keep their space, because their collection waits for ";
+        String advice = d.in(
+                        kept,
+                        WAITS_FOR_NODES,
+                        ". Start what is down, or see in 'kvctl cluster status' when the cluster gives it up, and how to do that now.")
+                + d.in(kept + "the link to ", WAITS_FOR_LINKS, ". See 'kvctl link status'.");
+        return advice.isEmpty() ? "Free space or add nodes." : advice;
     }
 
     /** For a condition in a linearizable bucket. */

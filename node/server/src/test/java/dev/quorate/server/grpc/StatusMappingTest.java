@@ -9,6 +9,8 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.topology.ChangeOutcome;
@@ -305,5 +307,22 @@ class StatusMappingTest {
             }
         }
         return Optional.empty();
+    }
+
+    @Test
+    void aFullDiskNamesWhatHoldsTheCollectionUp() {
+        List<NodeId> down = List.of(new NodeId(3));
+
+        assertThat(fullDisk(60, down, List.of("west"))).contains("of n1", "waits for n3.", "kvctl cluster status");
+        assertThat(fullDisk(60, List.of(), List.of("west"))).contains("the link to west", "kvctl link status");
+        assertThat(fullDisk(0, down, List.of())).endsWith("Free space or add nodes.");
+        assertThat(fullDisk(60, List.of(), List.of())).endsWith("Free space or add nodes.");
+    }
+
+    private static String fullDisk(long overdueSeconds, List<NodeId> nodes, List<String> links) {
+        Failure full = Failure.of(Failure.Kind.STORAGE_FULL).with("node", "n1");
+        var collection = new Collector.CollectionStatus(overdueSeconds, nodes, links);
+        return StatusMapping.of(StatusMapping.withWaitingCollection(full, collection))
+                .getMessage();
     }
 }

@@ -393,6 +393,10 @@ public final class ClientOperations {
             }
             Failure shown = Permissions.shownTo(
                     call.credential().user(), failed.failure().without(Failure.REPLICA_TIMES));
+            if (shown.kind() == Failure.Kind.STORAGE_FULL) {
+                shown = StatusMapping.withWaitingCollection(
+                        shown, shard.collector().status());
+            }
             Bucket bucket = shard.replica().keyspace().bucket(bucketName);
             CallAdvice advice = new CallAdvice(kind.effect(), bucket == null ? null : bucket.type());
             refuse(shown, StatusMapping.of(shown, advice), recipient);
