@@ -37,6 +37,8 @@ final class Step {
 
     /** Joining nodes that are ready and wanted. */
     private final List<Member> joining = new ArrayList<>();
+    /** Those of them that join only so that a later machine of their series can go. */
+    private final List<Member> returned = new ArrayList<>();
     /** Draining nodes that are wanted again. */
     private final List<Member> staying = new ArrayList<>();
 
@@ -114,6 +116,26 @@ final class Step {
             grow(rack, nodes, wanted, vacancies);
         } else if (wanted < nodes) {
             shrink(rack, nodes - wanted);
+        }
+        if (!grows && look.inventory().series().containsKey(rack)) {
+            fillGaps(rack);
+        }
+    }
+
+    /**
+     * A series can only lose its last machine. So the node of an earlier machine that was replaced, and has returned, joins although no more are wanted.
+     * The last node then leaves in its place.
+     */
+    private void fillGaps(String rack) {
+        List<Member> members = oldestFirst(rack);
+        for (int index = 0; index < members.size(); index++) {
+            Member member = members.get(index);
+            boolean isBeforeOneThatStays = members.subList(index, members.size()).stream()
+                    .anyMatch(later -> Look.isNormal(later) && !leaving.contains(later));
+            if (Look.isJoining(member) && isReady(member) && isBeforeOneThatStays) {
+                joining.add(member);
+                returned.add(member);
+            }
         }
     }
 
@@ -270,7 +292,12 @@ final class Step {
         String size = look.decision().getWanted() + " nodes are wanted, and there are "
                 + look.decision().getNodes();
         Draft draft = new Draft();
-        draft.add(joining, StagedChange.newBuilder().setJoin(StagedChange.Join.getDefaultInstance()), size);
+        draft.add(
+                joining,
+                StagedChange.newBuilder().setJoin(StagedChange.Join.getDefaultInstance()),
+                joining.equals(returned)
+                        ? "only the last machine can be released, and " + ids(returned) + " is on an earlier one"
+                        : size);
         draft.add(foreign, StagedChange.newBuilder().setJoin(StagedChange.Join.getDefaultInstance()), size);
         draft.add(staying, StagedChange.newBuilder().setJoin(StagedChange.Join.getDefaultInstance()), size);
         StagedChange.Builder leave = StagedChange.newBuilder().setLeave(StagedChange.Leave.getDefaultInstance());

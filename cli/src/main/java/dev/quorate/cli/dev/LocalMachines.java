@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -185,7 +186,10 @@ public final class LocalMachines implements FolderMachines {
             throw new NotYet(
                     newest.id() + " has not joined, and the next node would get its id; see " + folder.log(newest));
         }
-        cluster.launchAll(List.of(cluster.prepare(number, newest.heap(), rack, "1")));
+        ClusterFile.Node node = cluster.prepare(number, newest.heap(), rack, "1");
+        // The file tells the age of the machine. By another clock than the controller's, it could be given up at once.
+        Files.setLastModifiedTime(folder.configuration(node), FileTime.from(Instant.now()));
+        cluster.launchAll(List.of(node));
     }
 
     @Override

@@ -108,6 +108,31 @@ class KubernetesTest {
     }
 
     @Test
+    void aDeadPodGetsASuccessorWhichGoesWhenThatPodIsBack() throws Exception {
+        ModelCluster.Node dead = cluster.nodes.get(1);
+        dead.died = cluster.now;
+        want(3, 2);
+        want(4, 1);
+        // The leading voter commits the join and the replacement before the controller looks again.
+        cluster.nodes.get(3).status = MemberStatus.MEMBER_STATUS_NORMAL;
+        dead.status = MemberStatus.MEMBER_STATUS_REMOVED;
+        want(3, 12);
+        assertThat(server.replicas()).isEqualTo(4);
+        assertThat(log).anyMatch(line -> line.startsWith("WAITS quorate-1 has no node"));
+
+        server.volumes.put(1, cluster.add(dead.host, MemberStatus.MEMBER_STATUS_JOINING));
+        want(3, 12);
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("DOES"))
+                .map(line -> line.replaceFirst(":.*", ""))
+                .containsExactly(
+                        "DOES ask for 4 machines",
+                        "DOES commit join n5",
+                        "DOES commit leave n4",
+                        "DOES release quorate-3");
+    }
+
+    @Test
     void podsThatSomebodyRemovedReturnWithTheirData() throws Exception {
         server.resize(0);
         want(3, 1);

@@ -110,6 +110,9 @@ class StepTest {
             a node dies while it joins   | 4 | dead:599:49                     | ''
             and is replaced              | 4 | dead:600:49                     | commit replace n4
             unless it has half its share | 4 | dead:600:50                     | ''
+            a dead node is overdue       | 5 | dead:7200                       | ask for 5 machines in rack1
+            its successor is ready       | 5 | dead:7200 joining:20            | commit join n5
+            the voters have replaced it  | 4 | removed normal                  | release m-3
             the newest leave             | 4 | normal normal normal            | commit leave n5, leave n6
             never below the replicas     | 1 | normal                          | commit leave n4
             not while slots move         | 4 | normal normal:9000:99           | ''
