@@ -39,6 +39,8 @@ final class FakeLinkedCluster implements AutoCloseable {
     final Map<String, Link> links = new ConcurrentHashMap<>();
     final Map<String, Integer> supported = new ConcurrentHashMap<>(Map.of("n1", 2, "n2", 2));
     volatile int level = 2;
+    /** The id of a member; empty for none. */
+    volatile String vacant = "";
 
     private final Map<String, Server> servers = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
@@ -103,6 +105,7 @@ final class FakeLinkedCluster implements AutoCloseable {
 
     private GetTopologyResponse topology() {
         GetTopologyResponse.Builder answer = GetTopologyResponse.newBuilder();
+        answer.getTopologyBuilder().setLevel(level);
         addresses.forEach((node, address) ->
                 answer.getTopologyBuilder().addNodesBuilder().setId(node).setAdminAddress(address));
         return answer.build();
@@ -116,6 +119,7 @@ final class FakeLinkedCluster implements AutoCloseable {
         addresses.forEach((node, address) -> answer.addMembersBuilder()
                 .setId(node)
                 .setReachable(true)
+                .setVacant(node.equals(vacant))
                 .setAdminAddress(address)
                 .setPeerAddress(node + ":7401")
                 .setLevel(former ? 0 : supported.get(node)));

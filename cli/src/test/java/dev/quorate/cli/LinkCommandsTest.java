@@ -155,6 +155,21 @@ class LinkCommandsTest {
     }
 
     @Test
+    void noCommandWaitsForAVacantMember() throws InterruptedException {
+        nodesReport(up(), up());
+        cluster.level = 9;
+        cluster.kill("n2");
+        assertThat(kvctl("link wait --for 1ms").exitCode()).isNotZero();
+
+        cluster.vacant = "n2";
+        assertThat(kvctl("link wait").exitCode()).isZero();
+        assertThat(kvctl("repair status").exitCode()).isZero();
+        Run status = kvctl("cluster status");
+        assertThat(status.out()).containsPattern("n2 +VACANT .* the cluster has given up its disk");
+        assertThat(status.exitCode()).isEqualTo(5);
+    }
+
+    @Test
     void repairStatusShowsTheComparisonsOfEachNode() {
         nodesReport(
                 up().setDifferedKeys(3),

@@ -52,6 +52,16 @@ class UpgradeCommandTest {
         assertThat(kvctl("cluster upgrade")).isEqualTo(new Run(0, "", "the cluster has level 2 already\n"));
     }
 
+    /** Nodes of the releases up to that level would ignore the field of the setting. */
+    @ParameterizedTest
+    @ValueSource(strings = {"autoscale set --replace-after 1h", "cluster vacate n2"})
+    void dealingWithDeadNodesNeedsLevel9(String line) {
+        cluster.level = 8;
+        Run run = kvctl(line);
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.err()).contains("needs cluster level 9", "kvctl cluster upgrade");
+    }
+
     @Test
     void statusRemindsOnlyWhileAnUpgradeIsUnfinished() {
         cluster.supported.putAll(Map.of("n1", 1, "n2", 1));

@@ -45,7 +45,7 @@ public final class ClusterThrottleCommand extends KvctlCommand {
         SortedMap<String, Long> limits = new TreeMap<>();
         SortedMap<String, String> silent = new TreeMap<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
-            for (Member member : ClusterChanges.members(admin)) {
+            for (Member member : ClusterChanges.withDisks(admin)) {
                 try {
                     LimitTransfersResponse limit = admin.callAt(
                             member.getAdminAddress(), stubs -> stubs.cluster().limitTransfers(request));

@@ -24,7 +24,7 @@ record Transfers(long ringVersion, boolean paused, List<Transfer> list, SortedMa
         List<Transfer> latest = List.of();
         List<ListTransfersResponse> answers = new ArrayList<>();
         SortedMap<String, String> silent = new TreeMap<>();
-        for (Member member : ClusterChanges.members(admin)) {
+        for (Member member : ClusterChanges.withDisks(admin)) {
             try {
                 answers.add(admin.callAt(
                         member.getAdminAddress(),

@@ -103,10 +103,20 @@ public final class AdminConnection implements AutoCloseable {
     /** A node that did not answer. */
     public record Silent(String node, String problem) {}
 
-    /** @param answers receives the id and the answer of each node that gives one */
+    /**
+     * Asks all members but the vacant ones.
+     *
+     * @param answers receives the id and the answer of each node that gives one
+     */
     public <T> List<Silent> askAll(Call<T> call, BiConsumer<String, T> answers) {
         List<Silent> silent = new ArrayList<>();
+        boolean mayHaveVacancies = topology.getLevel() >= Levels.VACANCIES
+                && !topology.getNodesList().stream().allMatch(Topology.Node::getReachable);
+        List<String> vacant = mayHaveVacancies ? ClusterChanges.vacant(this) : List.of();
         for (Topology.Node node : topology.getNodesList()) {
+            if (vacant.contains(node.getId())) {
+                continue;
+            }
             try {
                 answers.accept(node.getId(), callAt(node.getAdminAddress(), call));
             } catch (CommandFailure failure) {

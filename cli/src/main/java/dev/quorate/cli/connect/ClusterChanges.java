@@ -40,6 +40,19 @@ public final class ClusterChanges {
                 .toList();
     }
 
+    /** The members that are worth asking. A vacant one runs no process that counts. */
+    public static List<Member> withDisks(AdminConnection admin) {
+        return members(admin).stream().filter(member -> !member.getVacant()).toList();
+    }
+
+    /** The ids of the members whose disks the cluster has given up. */
+    public static List<String> vacant(AdminConnection admin) {
+        return members(admin).stream()
+                .filter(Member::getVacant)
+                .map(Member::getId)
+                .toList();
+    }
+
     public static StageChangeResponse stage(AdminConnection admin, StagedChange change) {
         StageChangeRequest request =
                 StageChangeRequest.newBuilder().setChange(change).build();

@@ -179,7 +179,7 @@ public final class Levels {
             return Optional.empty();
         }
         List<String> behind = members.stream()
-                .filter(member -> member.getLevel() < highest)
+                .filter(member -> member.getLevel() < highest && !member.getVacant())
                 .map(Member::getId)
                 .toList();
         return Optional.of(

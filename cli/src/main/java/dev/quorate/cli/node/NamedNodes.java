@@ -23,7 +23,7 @@ final class NamedNodes {
             }
         }
         return all.stream()
-                .filter(member -> ids.isEmpty() || ids.contains(member.getId()))
+                .filter(member -> ids.isEmpty() ? !member.getVacant() : ids.contains(member.getId()))
                 .toList();
     }
 }

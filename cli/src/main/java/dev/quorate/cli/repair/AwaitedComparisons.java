@@ -1,6 +1,7 @@
 package dev.quorate.cli.repair;
 
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -32,8 +33,9 @@ final class AwaitedComparisons {
     /** Call it before the node gets the request. */
     void expect(AdminConnection admin, Member member) {
         Map<String, Peer> peers = new HashMap<>();
+        List<String> vacant = ClusterChanges.vacant(admin);
         for (Peer peer : peers(admin, member)) {
-            if (onlyPeer.isEmpty() || onlyPeer.equals(peer.getNode())) {
+            if (onlyPeer.isEmpty() ? !vacant.contains(peer.getNode()) : onlyPeer.equals(peer.getNode())) {
                 peers.put(peer.getNode(), peer);
             }
         }

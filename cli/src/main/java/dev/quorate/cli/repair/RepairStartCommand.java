@@ -65,7 +65,7 @@ public final class RepairStartCommand extends KvctlCommand {
         try (AdminConnection admin = AdminConnection.of(options())) {
             for (Member member : ClusterChanges.members(admin)) {
                 String id = member.getId();
-                if (node.isEmpty() ? id.equals(peer) : !id.equals(node)) {
+                if (node.isEmpty() ? id.equals(peer) || member.getVacant() : !id.equals(node)) {
                     continue;
                 }
                 asked++;

@@ -58,7 +58,7 @@ public final class RepairStatusCommand extends KvctlCommand {
         List<String> damage = new ArrayList<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
             boolean mayHaveLinks = Levels.allowLinks(ClusterChanges.cluster(admin));
-            for (Member member : ClusterChanges.members(admin)) {
+            for (Member member : ClusterChanges.withDisks(admin)) {
                 try {
                     GetRepairStatusResponse status = admin.callAt(
                             member.getAdminAddress(),

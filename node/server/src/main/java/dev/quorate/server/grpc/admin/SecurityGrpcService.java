@@ -126,7 +126,8 @@ public final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServi
         List<String> obstacles = new ArrayList<>();
         for (NodeEntry member : ring.active()) {
             NodeId id = member.id();
-            if (id.equals(self) || members.encrypted(id)) {
+            // The next disk of a vacant member is admitted only through TLS.
+            if (id.equals(self) || member.isVacant() || members.encrypted(id)) {
                 continue;
             }
             if (members.reachable(id)) {
