@@ -55,7 +55,7 @@ public record ProtectionGap(String text, String next) {
         String state = outlook.isVacant() ? " is vacant, so its keys lack a replica. " : " is down. ";
         String when = outlook.isOverdue() ? "now" : "in " + words(outlook.timeLeft().toSeconds());
         String step = switch (remedy.action()) {
-            case REPLACE -> "The cluster replaces it " + when + ", unless transfers are paused.";
+            case REPLACE -> "The cluster replaces it " + when + ", unless it returns or you run 'kvctl cluster pause'.";
             case VACATE -> "The cluster gives up its disk " + when + ", because " + remedy.reason() + ".";
             case WAIT ->
                 (outlook.isOverdue() ? "The cluster does" : "It is overdue " + when + ", but the cluster will")

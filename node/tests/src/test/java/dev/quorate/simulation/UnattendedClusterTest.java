@@ -93,7 +93,7 @@ class UnattendedClusterTest {
         assertThat(ring().vacant()).isEmpty();
         assertThat(gaps())
                 .containsExactly("n3 is down. The cluster does not replace it, because a slot needs 3 owners on different"
-                        + " hosts, and 2 hosts would be left; start its machine, or a new one.");
+                        + " hosts, and 2 hosts would be left; start its machine, or a new one. If a disk fills meanwhile, the cluster gives up that of n3.");
     }
 
     @Test

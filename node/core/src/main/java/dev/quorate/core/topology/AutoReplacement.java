@@ -34,6 +34,8 @@ final class AutoReplacement {
     /** @param lacks why the member cannot be replaced, as a clause; empty if {@code next} is the ring without it */
     private record Attempt(@Nullable RingState next, String lacks) {}
 
+    private static final String STATUS = "kvctl cluster status";
+
     private final RingState ring;
     private final Function<NodeId, MemberHealth> health;
     private final Planner planner;
@@ -67,12 +69,12 @@ final class AutoReplacement {
         }
         for (NodeId joiner : joiners()) {
             if (!isReady(joiner)) {
-                return waiting(new Objection(joiner + " is about to join", "kvctl cluster status"), needsMachine);
+                return waiting(new Objection(joiner + " is about to join", STATUS), needsMachine);
             }
         }
         Attempt attempt = ring.staged().isEmpty() ? alone : replace(ring, member);
         if (attempt.next != null) {
-            Remedy remedy = new Remedy(Action.REPLACE, needsMachine, "", "kvctl cluster pause");
+            Remedy remedy = new Remedy(Action.REPLACE, needsMachine, "", "kvctl cluster transfers");
             return new Choice(remedy, awaiting(member, attempt.next));
         }
         if (!needsMachine) {
@@ -83,13 +85,14 @@ final class AutoReplacement {
 
     /** A vacant member cannot restore a quorum by its return, so only a filling disk is worth that step (rules.md Y5). */
     private Choice withoutSuccessor(NodeId member, String lacks) {
-        String add = "kvctl autoscale status";
         NodeId filling = ring.withDisks().stream()
                 .filter(id -> !id.equals(member) && health.apply(id).condition() == Work.Condition.FILLING)
                 .findFirst()
                 .orElse(null);
         if (ring.isVacant(member) || filling == null) {
-            return waiting(new Objection(lacks + "; start its machine, or a new one", add), true);
+            String advice = ring.isVacant(member) ? "" : ". If a disk fills meanwhile, the cluster gives up that of " + member;
+            String next = ring.scaling().isOn() ? "kvctl autoscale status" : STATUS;
+            return waiting(new Objection(lacks + "; start its machine, or a new one" + advice, next), true);
         }
         Objection moving = checks.ofVacancy();
         if (moving != null) {
@@ -97,7 +100,7 @@ final class AutoReplacement {
         }
         String reason = lacks + ", and the disk of " + filling + " fills while collection waits";
         return new Choice(
-                new Remedy(Action.VACATE, true, reason, "kvctl cluster pause"), Admissions.vacate(ring, member));
+                new Remedy(Action.VACATE, true, reason, STATUS), Admissions.vacate(ring, member));
     }
 
     private static Choice waiting(Objection objection, boolean needsMachine) {

@@ -83,7 +83,7 @@ final class ReplacedData {
         return Math.max(formerBytes, liveBytes) > (liveBytes + freeBytes) / 100 * FULLEST_PERCENT;
     }
 
-    /** Whether every write that the former disk has acknowledged is also on a member that runs (rules.md V2). */
+    /** Whether every write that the former disk has acknowledged is also on a member that runs (rules.md Y2). */
     static boolean isRedundant(NodeId self, RingState ring, List<Bucket> buckets, List<MemberView> views) {
         return ring.isActive(self)
                 && ring.vacant().isEmpty()

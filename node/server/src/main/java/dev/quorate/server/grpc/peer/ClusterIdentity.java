@@ -207,7 +207,7 @@ public record ClusterIdentity(
         return Optional.empty();
     }
 
-    /** Why a node must not serve whose disk the cluster has given up, and the next step if it cannot ask for admission itself (rules.md V6). */
+    /** Why a node must not serve whose disk the cluster has given up, and the next step if it cannot ask for admission itself (rules.md Y6). */
     private static String vacant(String node) {
         return node + " is vacant: the cluster has given up this data directory. Unless the node joins again by itself,"
                 + " start it with 'join' and an empty storage.dir; at the same peer address it keeps its id";
