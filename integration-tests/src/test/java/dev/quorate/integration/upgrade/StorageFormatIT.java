@@ -225,6 +225,17 @@ final class StorageFormatIT {
         assertThat(kvctl("set", "members", "alice", "--bucket", "carts")).isEqualTo("lamp\n");
     }
 
+    /** Commit cc85d6a8 wrote three nodes, and gave up the disk of n3 between the two keys. The archive has the other two disks. */
+    @Test
+    void keepsTheVacantMemberAndItsSettingOfFormat9() throws Exception {
+        open("9-vacant", 2);
+
+        assertThat(kvctl("get", "cart")).isEqualTo("book\n");
+        assertThat(kvctl("get", "order")).isEqualTo("lamp\n");
+        assertThat(cluster.node(2).metric("members_vacant")).isEqualTo(1);
+        assertThat(kvctl("autoscale", "status")).contains("replace-after 2h");
+    }
+
     static void unpack(String format, Path into) throws IOException, InterruptedException {
         String archive =
                 ARCHIVES.resolve("storage-format-" + format + ".tar.gz").toString();
@@ -251,6 +262,7 @@ final class StorageFormatIT {
         cluster.start();
         await("the ring has the new addresses")
                 .until(() -> cluster.node(1).cluster().getMembersList().stream()
+                        .limit(nodes)
                         .map(Member::getClientAddress)
                         .collect(Collectors.joining(","))
                         .equals(cluster.seeds()));
