@@ -36,7 +36,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -195,6 +197,8 @@ public final class Router {
                 && !range.isAll()
                 && !roots.roots().isEmpty()) {
             compareRoots(from, roots, timeout, answer);
+        } else if (request instanceof PeerRequest.VouchForSpans spans) {
+            vouchForSpans(from, spans, timeout, answer);
         } else {
             toShard(loopOfRange(request), from, request, timeout, answer);
         }
@@ -293,6 +297,23 @@ public final class Router {
             differing.addAll(compared.differing());
         }
         return new PeerReply.RootsCompared(differing);
+    }
+
+    /** Each shard that has any of the spans answers for its own. One that refuses vouches for none. */
+    private void vouchForSpans(
+            NodeId from, PeerRequest.VouchForSpans request, Duration timeout, Consumer<PeerReply> answer) {
+        SortedSet<Integer> asked = new TreeSet<>();
+        request.spans().forEach(span -> asked.add(loopOf(KeyHash.firstOf(span.firstLeaf(), LeafSums.DEPTH))));
+        SortedMap<Integer, List<PeerReply.EmptySpans>> parts = new TreeMap<>();
+        for (int loop : asked) {
+            toShard(loop, from, request, timeout, reply -> {
+                parts.put(loop, reply instanceof PeerReply.SpansVouched vouched ? vouched.shards() : List.of());
+                if (parts.size() == asked.size()) {
+                    answer.accept(new PeerReply.SpansVouched(
+                            parts.values().stream().flatMap(List::stream).toList()));
+                }
+            });
+        }
     }
 
     private void toShard(int loop, NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {

@@ -163,7 +163,11 @@ public final class Shard {
 
     /** Reads the stored state. Call when the stored ring is known. */
     CompletionStage<Void> recall(Set<Table> lostTables) {
-        return clockMark.load().thenCompose(done -> replica.load(lostTables)).thenCompose(done -> transfers.load());
+        return clockMark
+                .load()
+                .thenCompose(done -> replica.load(lostTables))
+                .thenCompose(done -> transfers.load())
+                .thenCompose(done -> collector.load());
     }
 
     void serve() {
@@ -196,6 +200,7 @@ public final class Shard {
         antiEntropy.recoverSoon();
         replica.changes().recoverOldCopy();
         transfers.restartMoves();
+        collector.recoverOldCopy();
         return node.storage().barrier();
     }
 

@@ -69,6 +69,15 @@ public abstract class CoreNode extends TestNode {
         return core;
     }
 
+    /** Ends the process in good order, as a signal to a server does. */
+    public final void stop() {
+        core.drain();
+        disconnect();
+        core.shard().collector().stop();
+        storage.sync();
+        kill();
+    }
+
     /** Whether the present process has read its disk. */
     public final boolean hasStarted() {
         return started.isDone() && !started.isCompletedExceptionally();

@@ -221,7 +221,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
     }
 
     /** Restarts all nodes with other times for collection and expiry. */
-    void restartWith(LifecycleConfig times) {
+    public void restartWith(LifecycleConfig times) {
         lifecycle = times;
         nodes().forEach(Node::start);
     }

@@ -3,21 +3,29 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.lifecycle.MemberPoll;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.HashSpans;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CollectionTest {
     private final LifecycleWorld world = new LifecycleWorld();
@@ -67,6 +75,129 @@ class CollectionTest {
         assertThat(world.entries(Table.DATA)).isZero();
         assertThat(cluster.node(world.a).core().shard().collector().status().overdueSeconds())
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 3", "9, 0"})
+    void aMemberThatHoldsNothingOfTheSlotReceivesNoKeysFromLevel9On(int level, int messagesWithKeys) {
+        LifecycleWorld world = atLevel(level);
+        world.delete(world.put("v", null));
+        List<PeerRequest> received = requestsOfCollection(world, world.d);
+        world.collect();
+
+        assertThat(world.entries(Table.DATA)).isZero();
+        assertThat(received)
+                .hasSize(level == 9 ? 2 : 3)
+                .filteredOn(request -> !(request instanceof PeerRequest.VouchForSpans))
+                .hasSize(messagesWithKeys);
+    }
+
+    @Test
+    void aFallbackThatKeepsTheTombstoneAsAHintRemovesItToo() {
+        world.delete(world.put("v", null));
+        world.send(world.d, world.copyFrom(world.a).keptFor(world.b));
+        assertThat(world.entries(Table.DATA)).isEqualTo(4);
+        world.collect();
+
+        assertThat(world.entries(Table.DATA) + world.entries(Table.HINTS)).isZero();
+    }
+
+    @Test
+    void aMemberThatCannotScanItsSpanAnswersForEachKey() {
+        world.delete(world.put("v", null));
+        cluster.node(world.d).storage.damageBlock(HashRange.of(KeyHash.HIGHEST));
+        List<PeerRequest> received = requestsOfCollection(world, world.d);
+        world.askFirstQuestion();
+
+        assertThat(received).hasAtLeastOneElementOfType(PeerRequest.Vouch.class);
+    }
+
+    @Test
+    void aMemberAsksItsClusterForSpansOnBehalfOfALinkedOne() {
+        world.delete(world.put("v", null));
+        List<PeerRequest> received = requestsOfCollection(world, world.d);
+        List<KeyDigest> keys = List.of(new KeyDigest(
+                world.hash(),
+                world.replica(world.a)
+                        .tree()
+                        .digest(world.hash(), world.copyFrom(world.a).object())));
+        MemberPoll poll = new MemberPoll(
+                world.replica(world.b), cluster.node(world.b).core().router()::onPeerRequest);
+        List<PeerReply> replies = new ArrayList<>();
+        for (PeerRequest.OfCollection step :
+                List.of(new PeerRequest.Vouch(keys, List.of()), new PeerRequest.Collect(keys))) {
+            poll.take(step, Duration.ofSeconds(1), replies::add);
+            cluster.pass(Duration.ofMillis(100));
+        }
+
+        assertThat(((PeerReply.Vouched) replies.get(0)).testimonies())
+                .extracting(testimony -> testimony.holding().cardinality())
+                .containsExactlyInAnyOrder(1, 1, 1, 0);
+        assertThat(received).hasSize(2).hasOnlyElementsOfType(PeerRequest.VouchForSpans.class);
+        assertThat(world.entries(Table.DATA)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 3", "9, 0"})
+    void aRunOutlastsRestartsInGoodOrderFromLevel9On(int level, int recordsLeft) {
+        LifecycleWorld world = atLevel(level);
+        world.delete(world.put("v", null));
+        world.askFirstQuestion();
+        world.nextRing();
+        world.cluster.node(world.d).stop();
+        world.cluster.node(world.d).start();
+        ManualCluster.Node away = world.cluster.node(world.b);
+        away.stop();
+        assertThat(away.storage.content(Table.META).containsKey(Bytes.utf8("stop-note")))
+                .isEqualTo(level == 9);
+        // The second question finds it away.
+        world.raiseFloor();
+        away.start();
+        away.learnRing();
+        world.cluster.pass(Duration.ofSeconds(4));
+
+        assertThat(world.entries(Table.DATA)).isEqualTo(recordsLeft);
+    }
+
+    @Test
+    void aNodeThatStopsWhileItErasesADamagedSpanLeavesNoNote() {
+        world.replica(world.b).erasures().raise(HashSpans.of(HashRange.of(world.hash())));
+        cluster.node(world.b).stop();
+
+        assertThat(cluster.node(world.b).storage.content(Table.META)).doesNotContainKey(Bytes.utf8("stop-note"));
+    }
+
+    @Test
+    void aRunEndsIfAMemberStaysAwayFromTheSecondQuestion() {
+        world.delete(world.put("v", null));
+        world.askFirstQuestion();
+        world.nextRing();
+        cluster.node(world.d).stop();
+        world.raiseFloor();
+        assertThat(cluster.node(world.a).count("tombstones_postponed_total")).isZero();
+        cluster.pass(Duration.ofSeconds(20));
+
+        assertThat(cluster.node(world.a).count("tombstones_postponed_total")).isEqualTo(1);
+        assertThat(world.entries(Table.DATA)).isEqualTo(3);
+    }
+
+    private static LifecycleWorld atLevel(int level) {
+        return new LifecycleWorld(
+                Bucket.DEFAULT_NAME, LifecycleWorld.QUICK, LifecycleWorld.bucket("third", 3, 3, 0), level);
+    }
+
+    /** Fills with those that are sent to the node from now on. */
+    private static List<PeerRequest> requestsOfCollection(LifecycleWorld world, NodeId node) {
+        List<PeerRequest> requests = new ArrayList<>();
+        world.cluster.lose(message -> {
+            if (message.isRequest()
+                    && message.to().equals(node)
+                    && message.request() instanceof PeerRequest.OfCollection) {
+                requests.add(message.request());
+            }
+            return false;
+        });
+        return requests;
     }
 
     @Test

@@ -10,8 +10,12 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.storage.ReplicaTable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -94,7 +98,106 @@ class CollectionTracesTest {
                 world.cluster.pass(Duration.ofSeconds(10));
             });
             world.cluster.pass(Duration.ofSeconds(3));
-        });
+        }),
+        G12_A_FALLBACK_HAS_NOTHING_BUT_THE_VALUE(
+                "G12_THE_FIRST_RECORD_IS_OVERLOOKED", G1_A_FALLBACK_STILL_HAS_THE_VALUE.events),
+        G12_A_FALLBACK_GETS_THE_VALUE_AFTER_ITS_SCAN(
+                "G12_A_LEAF_STAYS_EMPTY", CollectionTracesTest::keepLateValueInFallback),
+        G12_A_FALLBACK_GETS_THE_VALUE_AND_KEEPS_IT(
+                "G12_ONLY_THE_FIRST_LOOK_AT_A_SPAN_COUNTS", CollectionTracesTest::keepLateValueInFallback),
+        G12_A_FALLBACK_IS_EMPTY_AGAIN(
+                "G12_REMOVALS_IN_A_SPAN_ARE_FORGOTTEN", G5_A_FALLBACK_GETS_THE_VALUE_AND_HANDS_IT_OVER.events),
+        G12_A_FALLBACK_LOSES_THE_VALUE_IN_A_CRASH(
+                "G12_ANY_PROCESS_MAY_ANSWER_FOR_A_SPAN",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    d.storage.holdSyncs();
+                    readFromD.run();
+                    d.start();
+                    d.storage.sync();
+                })),
+        G12_A_FALLBACK_HAS_NOT_HEARD_OF_THE_FLOOR("G12_THE_FLOOR_OF_AN_EMPTY_MEMBER_DOES_NOT_COUNT", world -> {
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.askFirstQuestion();
+            world.nextRing();
+            world.holdHintsAnd(message -> message.request() instanceof PeerRequest.OfTopology);
+            world.without(world.d, () -> {
+                long version = world.cluster.committedRing().version().packed();
+                world.change(edit -> edit.floor(version));
+            });
+            world.cluster.pass(Duration.ofSeconds(4));
+            world.send(world.d, late.keptFor(world.b));
+            world.deliverHints();
+        }),
+        G13_A_FALLBACK_HANDS_THE_VALUE_OVER_AND_RESTARTS(
+                "G13_THE_NOTE_LISTS_NO_REMOVALS",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    readFromD.run();
+                    world.deliverHints();
+                    d.stop();
+                    d.start();
+                })),
+        G13_A_FALLBACK_REMOVES_THE_VALUE_WHILE_IT_STOPS(
+                "G13_THE_NOTE_OUTLASTS_A_REMOVAL",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    readFromD.run();
+                    d.disconnect();
+                    d.core().shard().collector().stop();
+                    removeRecord(world, d.id);
+                    d.start();
+                })),
+        G13_A_FALLBACK_RESTARTS_AND_HANDS_THE_VALUE_OVER("G13_THE_COUNT_OF_THE_FORMER_PROCESS_APPLIES", world -> {
+            world.put("earlier", null);
+            world.send(world.d, world.copyFrom(world.a).keptFor(world.b));
+            removeRecord(world, world.d);
+            afterFirstQuestion(world, (d, readFromD) -> {
+                d.stop();
+                d.start();
+                readFromD.run();
+                removeRecord(world, d.id);
+            });
+        }),
+        G14_A_FALLBACK_CRASHES_AND_THEN_RESTARTS(
+                "G14_THE_NOTE_OF_ANY_PROCESS_COUNTS",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    readFromD.run();
+                    removeRecord(world, d.id);
+                    d.start();
+                    d.stop();
+                    d.start();
+                })),
+        G14_A_FALLBACK_CRASHES_AND_FINDS_AN_OLDER_IDENTITY(
+                "G14_THE_NOTE_STAYS",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    d.stop();
+                    d.start();
+                    readFromD.run();
+                    removeRecord(world, d.id);
+                    d.startAs(d.startNo());
+                })),
+        G14_THE_TABLES_OF_A_STOPPED_FALLBACK_ARE_RESTORED(
+                "G14_ANY_LATER_START_TAKES_THE_NOTE",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    d.stop();
+                    Runnable restore = d.storage.snapshot();
+                    d.start();
+                    readFromD.run();
+                    d.crash();
+                    restore.run();
+                    d.start();
+                })),
+        G15_THE_WHOLE_DISK_OF_A_STOPPED_FALLBACK_IS_RESTORED(
+                "G15_AN_OLDER_COPY_TRUSTS_ITS_NOTE",
+                world -> afterFirstQuestion(world, (d, readFromD) -> {
+                    d.stop();
+                    Runnable restore = d.storage.imageOfDisk();
+                    d.start();
+                    readFromD.run();
+                    d.crash();
+                    restore.run();
+                    d.startAs(d.startNo());
+                    // As the operator's file "recover" does, or a peer that remembers a longer log.
+                    var unused = d.core().shard().recoverOldCopy();
+                }));
 
         private final String mistake;
         private final Consumer<LifecycleWorld> events;
@@ -144,6 +247,40 @@ class CollectionTracesTest {
         world.deliverHints();
         world.raiseFloor();
         world.send(world.c, repair);
+    }
+
+    private static void keepLateValueInFallback(LifecycleWorld world) {
+        PeerRequest.Replicate late = putAndDelete(world);
+        world.askFirstQuestion();
+        world.send(world.d, late.keptFor(world.b));
+        world.nextRing();
+        world.raiseFloor();
+        world.deliverHints();
+    }
+
+    /**
+     * The events receive the fallback, and a step in which it stores the late value and is read under the next ring. They leave it without the value. Its
+     * reader repairs after the run.
+     */
+    private static void afterFirstQuestion(LifecycleWorld world, BiConsumer<ManualCluster.Node, Runnable> events) {
+        PeerRequest.Replicate late = putAndDelete(world);
+        world.askFirstQuestion();
+        world.nextRing();
+        List<PeerRequest.Replicate> repairs = new ArrayList<>();
+        events.accept(world.cluster.node(world.d), () -> {
+            world.send(world.d, late.keptFor(world.b));
+            repairs.add(world.copyFrom(world.d));
+        });
+        world.raiseFloor();
+        world.send(world.c, repairs.get(0));
+    }
+
+    /** As the delivery of its last hint does. */
+    private static void removeRecord(LifecycleWorld world, NodeId node) {
+        ReplicaTable records = world.replica(node).records();
+        records.update(world.hash(), lookup -> {
+            var unused = records.remove(world.hash(), ((Lookup.Found) lookup).record());
+        });
     }
 
     @ParameterizedTest

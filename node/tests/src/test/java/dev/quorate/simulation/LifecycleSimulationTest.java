@@ -47,6 +47,9 @@ class LifecycleSimulationTest {
             for (String counter : List.of(
                     "tombstones_collected_total",
                     "tombstones_postponed_total",
+                    "tombstones_spans_vouched_total",
+                    "tombstones_questions_repeated_total",
+                    "tombstones_outlasting_restart_total",
                     "objects_refused_old_total",
                     "sim_old_copies_turned_away_total",
                     "sim_touches_that_lost_to_a_write_total",

@@ -2,8 +2,11 @@ package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.storage.LeafSums;
+import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.version.Tally;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,13 +22,15 @@ final class Candidates {
     private static final int BATCH_KEYS = 4096;
     private static final int WORDS = 3;
 
-    /** Keys that one shard of any node has together. */
+    /** Keys of one slot, which one shard of any node has together. */
     static final class KeyBatch {
         // By position, for the few keys that are counters to fold.
         private final SortedMap<Integer, Tally.Cut> cuts = new TreeMap<>();
         private final boolean linked;
         private long[] words = new long[WORDS * 4];
         private int size;
+        private int firstLeaf = LeafSums.LEAVES;
+        private int lastLeaf;
         private int oldestSeconds = DueTable.NEVER;
 
         private KeyBatch(boolean linked) {
@@ -54,6 +59,10 @@ final class Candidates {
                     .toList();
         }
 
+        SpanPoll.Question span(List<Testimony.Moment> since) {
+            return new SpanPoll.Question(firstLeaf, lastLeaf, since);
+        }
+
         BitSet all() {
             BitSet all = new BitSet(size);
             all.set(0, size);
@@ -63,11 +72,16 @@ final class Candidates {
 
     private final List<KeyBatch> batches = new ArrayList<>();
     private final SortedMap<Integer, KeyBatch> open = new TreeMap<>();
+    private final int partBits;
     private int size;
+
+    Candidates(int log2Slots) {
+        this.partBits = Math.max(ShardRange.MAX_BITS, log2Slots);
+    }
 
     void add(DueTable.Reminder reminder, KeyDigest key, boolean linked) {
         KeyHash hash = reminder.hash();
-        int part = 2 * hash.slot(ShardRange.MAX_BITS) + (linked ? 0 : 1);
+        int part = 2 * hash.slot(partBits) + (linked ? 0 : 1);
         KeyBatch batch = open.get(part);
         if (batch == null || batch.size == BATCH_KEYS) {
             batch = new KeyBatch(linked);
@@ -84,6 +98,8 @@ final class Candidates {
         batch.words[at] = hash.high();
         batch.words[at + 1] = hash.low();
         batch.words[at + 2] = key.digest();
+        batch.firstLeaf = Math.min(batch.firstLeaf, MerkleTree.leafOf(hash));
+        batch.lastLeaf = Math.max(batch.lastLeaf, MerkleTree.leafOf(hash));
         batch.oldestSeconds = Math.min(batch.oldestSeconds, reminder.seconds());
         size++;
     }

@@ -14,20 +14,23 @@ import dev.quorate.core.storage.DueTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.Iterator;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes ended keys from all members of this cluster and of the linked ones (rules.md G1 to G9).
+ * Removes ended keys from all members of this cluster and of the linked ones (rules.md G1 to G9, G12).
  *
  * <p>When all have answered the first question, no disk holds a value that these objects superseded. Copies under way were read earlier, so once every
  * floor has passed the rings of that time, every node refuses them. The second question shows that none was stored in between. Only the leader knows of
@@ -37,13 +40,34 @@ final class CollectionRun {
     /** Looks at the floor before a run gives up; it usually needs one or two delays, 8 or 16 looks. */
     private static final int MAX_FLOOR_LOOKS = 40;
 
-    /** Takes a step for a whole cluster; {@code then} is called once, with null if there is no answer. */
+    /** How often a run repeats a second question, one look apart: four minutes by default, in which a member can restart. */
+    private static final int MAX_REPETITIONS = 16;
+
+    /** The calls of a run. Each {@code then} is called once. */
     interface ClusterCalls {
-        void take(int cluster, PeerRequest.OfCollection step, Consumer<@Nullable PeerReply> then);
+        /** As {@link SpanPoll#ask}, in this cluster. */
+        void askForSpans(List<SpanPoll.Question> questions, Consumer<List<Map<NodeId, PeerReply>>> then);
+
+        /**
+         * Takes a step for a whole cluster; {@code then} receives null if there is no answer.
+         *
+         * @param empty the answers that members of this cluster have given for the span of the keys
+         */
+        void take(
+                int cluster,
+                PeerRequest.OfCollection step,
+                Map<NodeId, PeerReply> empty,
+                Consumer<@Nullable PeerReply> then);
     }
 
     /** @param positions of the keys to which no member objected */
-    private record VouchedBatch(KeyBatch batch, BitSet positions, List<PeerReply.Vouched> byCluster) {}
+    private record VouchedBatch(KeyBatch batch, BitSet positions, List<PeerReply.Vouched> byCluster) {
+        List<Testimony.Moment> moments(int cluster) {
+            return byCluster.get(cluster).testimonies().stream()
+                    .map(Testimony::moment)
+                    .toList();
+        }
+    }
 
     private final NodeContext node;
     private final Duration floorTick;
@@ -51,13 +75,17 @@ final class CollectionRun {
     private final ClusterCalls calls;
     private final List<Integer> clusters;
     private final List<Integer> links;
-    private final Iterator<KeyBatch> batches;
+    private final ArrayDeque<KeyBatch> batches;
     private final ArrayDeque<VouchedBatch> vouched = new ArrayDeque<>();
     private final SortedSet<Integer> inTheWay = new TreeSet<>();
     // By position in clusters. Each is 0 until it is read from the voters after the first question: a copy may have
     // been read under any ring before that (rules.md G8).
     private final long[] ringsToPass;
+    // The answers for the spans of the next batches, and for that of the present one.
+    private final ArrayDeque<Map<NodeId, PeerReply>> emptyAhead = new ArrayDeque<>();
+    private Map<NodeId, PeerReply> empty = new TreeMap<>();
     private Runnable done = () -> {};
+    private int repetitions;
     private int postponed;
     private int oldestLeftSeconds = DueTable.NEVER;
 
@@ -73,13 +101,18 @@ final class CollectionRun {
         this.calls = calls;
         this.links = MemberPoll.linksOf(node.ring().state());
         this.clusters = Stream.concat(Stream.of(ownCluster), links.stream()).toList();
-        this.batches = candidates.batches().iterator();
+        this.batches = new ArrayDeque<>(candidates.batches());
         this.ringsToPass = new long[clusters.size()];
     }
 
     /** Keys that wait for the next run. */
     int postponed() {
         return postponed;
+    }
+
+    /** How often it has asked a second question again. */
+    int repetitions() {
+        return repetitions;
     }
 
     /** When the oldest of them ended, or an earlier time; {@link DueTable#NEVER} if there is none. */
@@ -98,17 +131,40 @@ final class CollectionRun {
     }
 
     private void askFirst() {
-        if (!batches.hasNext()) {
+        if (batches.isEmpty()) {
             watchFloors(0);
+        } else {
+            askForSpans(batches, batch -> batch.span(List.of()), () -> askFirst(batches.remove()));
+        }
+    }
+
+    /** Finds the members that need not receive the keys of the first of these batches. One message to each member also serves the following batches. */
+    private <B> void askForSpans(Collection<B> upcoming, Function<B, SpanPoll.Question> question, Runnable then) {
+        if (!emptyAhead.isEmpty()) {
+            empty = emptyAhead.remove();
+            then.run();
             return;
         }
-        KeyBatch batch = batches.next();
+        List<SpanPoll.Question> questions = upcoming.stream()
+                .limit(PeerRequest.VouchForSpans.MAX_SPANS)
+                .map(question)
+                .toList();
+        calls.askForSpans(questions, answers -> {
+            emptyAhead.addAll(answers);
+            askForSpans(upcoming, question, then);
+        });
+    }
+
+    private void askFirst(KeyBatch batch) {
         PeerRequest.Vouch question = new PeerRequest.Vouch(batch.keys(batch.all()), List.of());
         ask(clustersOf(batch), cluster -> question, PeerReply.Vouched.class, answers -> {
             if (answers == null || !areAllAsked(answers)) {
                 postpone(batch, batch.size());
-                batches.forEachRemaining(rest -> postpone(rest, rest.size()));
-                giveUp();
+                batches.forEach(rest -> postpone(rest, rest.size()));
+                // An answer from before the floor has risen must not count as a second one.
+                emptyAhead.clear();
+                // A member may only be restarting, so the run goes on with the batches that all have answered.
+                watchFloors(0);
                 return;
             }
             BitSet positions = batch.all();
@@ -160,28 +216,48 @@ final class CollectionRun {
             done.run();
             return;
         }
+        askForSpans(vouched, each -> each.batch.span(each.moments(0)), () -> askAgain(first));
+    }
+
+    private void askAgain(VouchedBatch first) {
         List<KeyDigest> keys = first.batch.keys(first.batch.all());
-        IntFunction<PeerRequest.OfCollection> question = cluster -> new PeerRequest.Vouch(
-                keys,
-                first.byCluster.get(cluster).testimonies().stream()
-                        .map(Testimony::moment)
-                        .toList());
+        IntFunction<PeerRequest.OfCollection> question = cluster -> new PeerRequest.Vouch(keys, first.moments(cluster));
         ask(clustersOf(first.batch), question, PeerReply.Vouched.class, answers -> {
-            if (answers == null || !areAllAsked(answers)) {
+            if (answers == null || !haveFloorsPassed(answers)) {
+                repeatLater();
+                return;
+            }
+            if (!areAllAsked(answers)) {
                 giveUp();
                 return;
             }
             BitSet confirmed = (BitSet) first.positions.clone();
             for (int i = 0; i < answers.size(); i++) {
-                confirm(confirmed, first.byCluster.get(i), answers.get(i), ringsToPass[i]);
+                confirm(confirmed, first.byCluster.get(i), answers.get(i));
             }
+            clusters.subList(0, answers.size()).forEach(inTheWay::remove);
             collect(confirmed);
         });
     }
 
+    private boolean haveFloorsPassed(List<PeerReply.Vouched> answers) {
+        return IntStream.range(0, answers.size()).allMatch(i -> answers.get(i).floor() > ringsToPass[i]);
+    }
+
+    /** A member is away, or has only just returned and lacks the latest ring. The first answers stay valid however long ago they were given. */
+    private void repeatLater() {
+        emptyAhead.clear();
+        if (repetitions < MAX_REPETITIONS) {
+            repetitions++;
+            node.timers().after(floorTick, this::askAgain);
+        } else {
+            giveUp();
+        }
+    }
+
     /** Clears the positions of the keys for which a cluster does not repeat its first answer. */
-    private void confirm(BitSet positions, PeerReply.Vouched first, PeerReply.Vouched second, long ringToPass) {
-        if (second.floor() <= ringToPass || !hasSameMembers(first, second)) {
+    private void confirm(BitSet positions, PeerReply.Vouched first, PeerReply.Vouched second) {
+        if (!hasSameMembers(first, second)) {
             positions.clear();
             return;
         }
@@ -233,7 +309,7 @@ final class CollectionRun {
         SortedMap<Integer, Optional<R>> answers = new TreeMap<>();
         for (int i = 0; i < asked; i++) {
             int position = i;
-            calls.take(clusters.get(i), step.apply(i), reply -> {
+            calls.take(clusters.get(i), step.apply(i), empty, reply -> {
                 answers.put(
                         position,
                         Optional.ofNullable(reply).filter(expected::isInstance).map(expected::cast));

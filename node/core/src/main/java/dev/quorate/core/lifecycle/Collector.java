@@ -20,8 +20,10 @@ import dev.quorate.core.storage.ShardEntries;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +57,14 @@ public final class Collector {
     private final int ownCluster;
     private final Links links;
     private final Folding folding;
+    private final RemovalHistory history;
     private final Vouching vouching;
     private final MemberPoll members;
     private final BackgroundThrottle throttle;
     private final ScanRates rates;
     private final Sweep sweep;
     private final Metrics.Counter postponed;
+    private final Metrics.Counter repeated;
     private DueTable.@Nullable Reminder walked;
     private int oldestLeftSeconds = DueTable.NEVER;
     private int walksUntilNextRun;
@@ -81,7 +85,8 @@ public final class Collector {
         this.ownCluster = ownCluster;
         this.links = links;
         this.folding = new Folding(local, ownCluster);
-        this.vouching = new Vouching(local, folding);
+        this.history = new RemovalHistory(local);
+        this.vouching = new Vouching(local, folding, history);
         this.members = new MemberPoll(local, own);
         this.throttle = throttle;
         this.rates = rates;
@@ -89,6 +94,10 @@ public final class Collector {
         this.sweep = new Sweep(local, vouching, throttle);
         this.postponed =
                 node.metrics().counter("tombstones_postponed_total", "Keys that a collection left for the next one");
+        this.repeated = node.metrics()
+                .counter(
+                        "tombstones_questions_repeated_total",
+                        "Questions of collections repeated because a member was away");
         node.metrics()
                 .gauge(
                         "tombstones_waiting_seconds",
@@ -98,6 +107,21 @@ public final class Collector {
 
     public static void divide(ShardEntries entries) {
         Sweep.divide(entries);
+        RemovalHistory.divide(entries);
+    }
+
+    /** Call before the shard serves. */
+    public CompletionStage<Void> load() {
+        return history.load();
+    }
+
+    public void recoverOldCopy() {
+        history.distrustNote();
+    }
+
+    /** Call when the process has closed its connections for good. Collections under way can then go on after its next start. */
+    public void stop() {
+        history.leaveNote();
     }
 
     public void start() {
@@ -111,6 +135,8 @@ public final class Collector {
     public void onPeerRequest(PeerRequest.OfCollection request, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.Vouch vouch) {
             vouching.vouch(vouch, answer);
+        } else if (request instanceof PeerRequest.VouchForSpans spans) {
+            vouching.vouch(spans, answer);
         } else if (request instanceof PeerRequest.Collect collect) {
             vouching.collect(collect, answer);
         } else {
@@ -148,9 +174,10 @@ public final class Collector {
                 return;
             }
             limitCollection();
-            CollectionRun run = new CollectionRun(local, ownCluster, throttle, this::take, walk.candidates());
+            CollectionRun run = new CollectionRun(local, ownCluster, throttle, new Calls(), walk.candidates());
             run.run(() -> {
                 postponed.add(run.postponed());
+                repeated.add(run.repetitions());
                 oldestLeftSeconds = Math.min(run.oldestLeftSeconds(), walk.oldestLeftSeconds());
                 inTheWay = run.inTheWay();
                 boolean heldUpByALink = inTheWay.stream().anyMatch(cluster -> cluster != ownCluster);
@@ -176,11 +203,23 @@ public final class Collector {
         throttle.limit(activity, new RateRange(minimumShare * keys, keys), new RateRange(minimumShare * bytes, bytes));
     }
 
-    private void take(int cluster, PeerRequest.OfCollection step, Consumer<@Nullable PeerReply> then) {
-        if (cluster == ownCluster) {
-            members.take(step, CALL_TIMEOUT, then::accept);
-        } else {
-            links.call(cluster, step, then);
+    private final class Calls implements CollectionRun.ClusterCalls {
+        @Override
+        public void askForSpans(List<SpanPoll.Question> questions, Consumer<List<Map<NodeId, PeerReply>>> then) {
+            SpanPoll.ask(node, members.own(), questions, CALL_TIMEOUT, then);
+        }
+
+        @Override
+        public void take(
+                int cluster,
+                PeerRequest.OfCollection step,
+                Map<NodeId, PeerReply> empty,
+                Consumer<@Nullable PeerReply> then) {
+            if (cluster == ownCluster) {
+                members.take(step, empty, CALL_TIMEOUT, then::accept);
+            } else {
+                links.call(cluster, step, then);
+            }
         }
     }
 

@@ -37,7 +37,7 @@ final class DueWalk {
     private final BackgroundThrottle throttle;
     private final boolean gathers;
     private final int ripeSeconds;
-    private final Candidates candidates = new Candidates();
+    private final Candidates candidates;
     private DueTable.@Nullable Reminder position;
     private int keysOfOthers;
     private boolean askedForFloor;
@@ -61,6 +61,7 @@ final class DueWalk {
         this.folding = folding;
         this.throttle = throttle;
         this.gathers = gathers;
+        this.candidates = new Candidates(node.table().log2Slots());
         this.position = after;
         this.ripeSeconds = (int) Math.max(
                 0, lifetimes.nowSeconds() - lifetimes.config().ripening().toSeconds());

@@ -1,6 +1,7 @@
 package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
@@ -14,22 +15,57 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Takes a step of a collection for this whole cluster, for a leader here or in a linked cluster. It keeps no state. Confined to the event loop. */
 public record MemberPoll(LocalReplica local, OwnNode own) {
-    /** {@code answer} is called once. If one member does not answer a question, it is refused. */
+    /** For a leader in a linked cluster, which sends one batch at a time. {@code answer} is called once. */
     public void take(PeerRequest.OfCollection step, Duration timeout, Consumer<PeerReply> answer) {
+        SpanPoll.Question question;
+        if (step instanceof PeerRequest.Vouch vouch) {
+            question = SpanPoll.Question.about(vouch.keys(), vouch.since());
+        } else if (step instanceof PeerRequest.Collect collect) {
+            question = SpanPoll.Question.about(collect.keys(), List.of());
+        } else {
+            take(step, new TreeMap<>(), timeout, answer);
+            return;
+        }
+        NodeContext node = local.node();
+        long deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        SpanPoll.ask(
+                node,
+                own,
+                List.of(question),
+                timeout.dividedBy(2),
+                empty -> take(step, empty.get(0), node.timeUntil(deadlineNanos), answer));
+    }
+
+    /**
+     * {@code answer} is called once. If one member does not answer a question, it is refused.
+     *
+     * @param empty the answers of the members that hold nothing in the span of the keys, and are not asked again
+     */
+    void take(
+            PeerRequest.OfCollection step, Map<NodeId, PeerReply> empty, Duration timeout, Consumer<PeerReply> answer) {
         RingState ring = local.node().ring().state();
         if (!ring.allows(Feature.COLLECTING)) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (step instanceof PeerRequest.Vouch vouch) {
-            askAll(ring, member -> onlyFor(member, vouch), timeout, replies -> answer.accept(joined(ring, replies)));
+            askAll(
+                    ring,
+                    empty,
+                    member -> onlyFor(member, vouch),
+                    timeout,
+                    replies -> answer.accept(joined(ring, replies)));
         } else if (step instanceof PeerRequest.Collect collect) {
-            askAll(ring, member -> collect, timeout, replies -> answer.accept(PeerReply.Pong.INSTANCE));
+            askAll(ring, empty, member -> collect, timeout, replies -> answer.accept(PeerReply.Pong.INSTANCE));
+        } else if (step instanceof PeerRequest.VouchForSpans) {
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
         } else if (step instanceof PeerRequest.RaiseFloor raise && raise.above() != 0) {
             answer.accept(watchFloor(raise.above()));
         } else {
@@ -59,6 +95,7 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
 
     private void askAll(
             RingState ring,
+            Map<NodeId, PeerReply> empty,
             Function<NodeId, PeerRequest> request,
             Duration timeout,
             Consumer<Collection<PeerReply>> then) {
@@ -66,12 +103,17 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
         List<NodeId> members = ring.withDisks();
         SortedMap<NodeId, PeerReply> replies = new TreeMap<>();
         for (NodeId member : members) {
-            local.node().ask(member, own, request.apply(member), timeout, reply -> {
+            Consumer<@Nullable PeerReply> note = reply -> {
                 replies.put(member, reply == null ? PeerReply.Refused.NOT_READY : reply);
                 if (replies.size() == members.size()) {
                     then.accept(replies.values());
                 }
-            });
+            };
+            if (empty.containsKey(member)) {
+                note.accept(empty.get(member));
+            } else {
+                local.node().ask(member, own, request.apply(member), timeout, note);
+            }
         }
     }
 

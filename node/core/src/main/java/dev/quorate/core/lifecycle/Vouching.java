@@ -11,39 +11,47 @@ import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.EmptyLeaves;
+import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.Tally;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** One member's part in a collection. It remembers nothing of it: the leader brings back what the second answer needs. Confined to the event loop. */
 final class Vouching {
     private final LocalReplica local;
     private final NodeContext node;
     private final Folding folding;
+    private final RemovalHistory history;
+    private final EmptyLeaves emptyLeaves;
     private final Metrics.Counter collected;
+    private final Metrics.Counter spansVouched;
 
-    Vouching(LocalReplica local, Folding folding) {
+    Vouching(LocalReplica local, Folding folding, RemovalHistory history) {
+        this.history = history;
+        this.emptyLeaves = local.records().emptyLeaves();
         this.folding = folding;
         this.local = local;
         this.node = local.node();
         this.collected = node.metrics().counter("tombstones_collected_total", "Deleted and expired records removed");
+        this.spansVouched = node.metrics()
+                .counter("tombstones_spans_vouched_total", "Batches of a collection answered without their keys");
     }
 
     /**
-     * Neither answer waits for the disk. A crash after the first changes the boot number, and before the second the ring with the floor was synced
+     * Neither answer waits for the disk. After the first, a crash shows in the boot number and a stop in good order syncs all. Before the second the ring with the floor was synced
      * after the record, in the same log.
      */
     void vouch(PeerRequest.Vouch request, Consumer<PeerReply> answer) {
         List<KeyHash> hashes = hashes(request.keys());
-        Testimony.Moment now = new Testimony.Moment(
-                node.self(),
-                local.whole().boots().current(),
-                local.records().removals().count());
+        Testimony.Moment now = history.now();
         // Taken before the look-ups: what arrives after them is refused by this floor.
         RingState ring = node.ring().state();
         BitSet holding = new BitSet();
@@ -63,17 +71,49 @@ final class Vouching {
                 },
                 () -> {
                     for (Testimony.Moment first : request.since()) {
-                        if (first.node().equals(node.self()) && first.boot() != now.boot()) {
-                            // A crash may have undone what the first answer saw (rules.md G4).
-                            objecting.set(0, hashes.size());
-                        } else if (first.node().equals(node.self())) {
-                            // It may have held an old value between the questions, and passed it on (rules.md G5).
-                            objecting.or(local.records().removals().removedSince(first.removals(), hashes));
+                        if (first.node().equals(node.self())) {
+                            objecting.or(history.lostSince(first, hashes));
                         }
                     }
                     answer.accept(
                             MemberPoll.vouched(List.of(new Testimony(now, holding, objecting)), ring.floor(), ring));
                 });
+    }
+
+    /** Answers for those of the spans that belong to this shard. */
+    void vouch(PeerRequest.VouchForSpans request, Consumer<PeerReply> answer) {
+        List<PeerRequest.SpanAsked> spans = request.spans();
+        int[] own = IntStream.range(0, spans.size())
+                .filter(position -> isOwn(spans.get(position)))
+                .toArray();
+        int[] waiting = {own.length + 1};
+        Runnable surveyed = () -> {
+            if (--waiting[0] == 0) {
+                // All in one task, so the moment and the floor are those of the look.
+                BitSet positions = new BitSet();
+                Arrays.stream(own).forEach(position -> positions.set(position, hasHeldNothing(spans.get(position))));
+                spansVouched.add(positions.cardinality());
+                answer.accept(new PeerReply.SpansVouched(List.of(new PeerReply.EmptySpans(
+                        history.now(), node.ring().state().floor(), positions))));
+            }
+        };
+        for (int position : own) {
+            emptyLeaves.survey(
+                    spans.get(position).firstLeaf(), spans.get(position).lastLeaf(), surveyed);
+        }
+        surveyed.run();
+    }
+
+    private boolean isOwn(PeerRequest.SpanAsked span) {
+        return local.range().contains(span.firstLeaf(), LeafSums.DEPTH)
+                && local.range().contains(span.lastLeaf(), LeafSums.DEPTH);
+    }
+
+    /** Only if the answer for each possible key would be that it holds nothing, and has no objection (rules.md G12). */
+    private boolean hasHeldNothing(PeerRequest.SpanAsked span) {
+        Testimony.Moment first = span.since();
+        return emptyLeaves.areEmpty(span.firstLeaf(), span.lastLeaf())
+                && (first == null || !history.anyLostSince(first, span.firstLeaf(), span.lastLeaf()));
     }
 
     private boolean agrees(StoredRecord held, KeyDigest key, boolean secondQuestion) {

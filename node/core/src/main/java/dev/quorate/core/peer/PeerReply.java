@@ -17,6 +17,7 @@ import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,12 @@ public sealed interface PeerReply {
      * @param links the numbers of the clusters with which theirs is linked
      */
     record Vouched(List<Testimony> testimonies, long floor, int admitted, List<Integer> links) implements PeerReply {}
+
+    /** To {@link PeerRequest.VouchForSpans}, with a part from each shard that has any of the spans. */
+    record SpansVouched(List<EmptySpans> shards) implements PeerReply {}
+
+    /** @param positions of the spans for which this shard vouches; never changed */
+    record EmptySpans(Testimony.Moment moment, long floor, BitSet positions) {}
 
     /**
      * To {@link PeerRequest.ChangePage}. A position in the trimmed part of the log is refused as EXPIRED.

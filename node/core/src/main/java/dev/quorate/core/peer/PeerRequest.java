@@ -328,6 +328,22 @@ public sealed interface PeerRequest {
     record Vouch(List<KeyDigest> keys, List<Testimony.Moment> since) implements OfCollection {}
 
     /**
+     * Say in which of these spans nothing is stored, and nothing was lost since the first answer. That answers a {@link Vouch} for any keys in them.
+     *
+     * @param spans not empty; they may belong to several shards
+     */
+    record VouchForSpans(List<SpanAsked> spans) implements OfCollection {
+        public static final int MAX_SPANS = 1024;
+    }
+
+    /**
+     * Leaves of the hash tree, both included. As with the keys of a {@link Vouch}, one shard has all.
+     *
+     * @param since for the second question, when the receiver answered the first
+     */
+    record SpanAsked(int firstLeaf, int lastLeaf, Testimony.@Nullable Moment since) {}
+
+    /**
      * Have the floor raised above a version, and say where it is now.
      *
      * @param above 0 for the latest ring that the voters have committed

@@ -51,6 +51,8 @@ public enum Feature {
     DROPPED_VERSIONS(8),
     /** Buckets can have a separator, and their keys can be queried in order. */
     GROUPS(8),
+    /** In a collection, a member answers for whole spans of which it holds nothing, and also for its previous process if that stopped in good order. */
+    SCALABLE_COLLECTION(9),
     /** The items of a set name the call that added them, and a repetition voids those of its earlier attempts. */
     REPETITION_MARKS(9),
     /** The cluster replaces members that stay down, members can be vacant, and nodes announce whether they recover or fill up. */

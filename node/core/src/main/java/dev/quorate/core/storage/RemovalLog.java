@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest keys whose records this shard gave away or lost, numbered. Two equal looks at a key prove that it held nothing else in between only if the
@@ -17,18 +18,30 @@ public final class RemovalLog {
     /** About 3 MB. */
     static final int KEPT = 100_000;
 
-    private static final int RANGE_BITS = 12;
+    static final int RANGE_BITS = 12;
 
     private final ArrayDeque<KeyHash> latest = new ArrayDeque<>();
     // Empty until the first key is dropped from the latest.
     private long[] lastDroppedByRange = new long[0];
     // Empty until the first span is added.
     private long[] lastSpanByRange = new long[0];
+    // Empty until the first removal.
+    private long[] lastByRange = new long[0];
+    private @Nullable Runnable beforeNext;
     private long count;
     private long spans;
 
     void add(KeyHash hash) {
+        Runnable waiting = beforeNext;
+        if (waiting != null) {
+            beforeNext = null;
+            waiting.run();
+        }
         count++;
+        if (lastByRange.length == 0) {
+            lastByRange = new long[1 << RANGE_BITS];
+        }
+        lastByRange[hash.slot(RANGE_BITS)] = count;
         if (latest.size() == KEPT) {
             if (lastDroppedByRange.length == 0) {
                 lastDroppedByRange = new long[1 << RANGE_BITS];
@@ -46,6 +59,21 @@ public final class RemovalLog {
             lastSpanByRange = new long[1 << RANGE_BITS];
         }
         Arrays.fill(lastSpanByRange, span.first().slot(RANGE_BITS), span.last().slot(RANGE_BITS) + 1, count);
+        Arrays.fill(lastByRange, span.first().slot(RANGE_BITS), span.last().slot(RANGE_BITS) + 1, count);
+    }
+
+    /** Runs the task once, before storage receives the next removal. */
+    public void beforeNextRemoval(Runnable task) {
+        beforeNext = task;
+    }
+
+    /** Whether a record of these leaves, both included, or of leaves nearby was removed since {@link #count} was that number. */
+    public boolean anySince(long formerCount, int firstLeaf, int lastLeaf) {
+        return count > 0 && LastRemovals.anySince(lastByRange, formerCount, firstLeaf, lastLeaf);
+    }
+
+    public LastRemovals lastRemovals() {
+        return new LastRemovals(lastByRange);
     }
 
     /** The removals that were of whole spans. */

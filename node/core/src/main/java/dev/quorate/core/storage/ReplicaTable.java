@@ -50,6 +50,7 @@ public final class ReplicaTable {
     private final RemovalLog removals = new RemovalLog();
     private final UnsyncedRegisters unsynced = new UnsyncedRegisters();
     private final RemovalLog damages = new RemovalLog();
+    private final EmptyLeaves emptyLeaves;
     private final RecordCodec codec;
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
@@ -80,6 +81,7 @@ public final class ReplicaTable {
         this.codec = codec;
         this.tree = tree;
         this.rebuild = rebuild;
+        this.emptyLeaves = new EmptyLeaves(storage, loop, metrics);
         this.hints = new HintTable(storage, loop, metrics);
         this.queued = metrics.counter("updates_queued_total", "Updates that waited behind a read");
         this.refused = metrics.counter("updates_refused_total", "Updates refused: too many");
@@ -102,6 +104,10 @@ public final class ReplicaTable {
 
     public RemovalLog removals() {
         return removals;
+    }
+
+    public EmptyLeaves emptyLeaves() {
+        return emptyLeaves;
     }
 
     /** From now on that journal sees every record before it is stored; null for none. */
@@ -192,7 +198,7 @@ public final class ReplicaTable {
             KeyHash hash, @Nullable StoredRecord held, StoredRecord next, WriteBatch batch) {
         LeafDelta delta = delta(hash, held, next);
         StoredRecord record = journal == null ? next : journal.note(batch, hash, held, next, delta != null);
-        batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
+        put(batch, hash, record);
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
         due.index(batch, hash, held, record);
@@ -231,7 +237,7 @@ public final class ReplicaTable {
         if (record == null) {
             batch.andDelete(Table.DATA, hash.toBytes());
         } else {
-            batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
+            put(batch, hash, record);
         }
         hints.index(batch, hash, null, record);
         if (record != null) {
@@ -244,6 +250,11 @@ public final class ReplicaTable {
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
         unsynced.committed(hash, record, durable);
         return forwarder == null || record == null ? durable : forwarder.changed(hash, record, durable);
+    }
+
+    private void put(WriteBatch batch, KeyHash hash, StoredRecord record) {
+        emptyLeaves.stored(hash);
+        batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
     }
 
     private @Nullable LeafDelta delta(KeyHash hash, @Nullable StoredRecord before, @Nullable StoredRecord after) {

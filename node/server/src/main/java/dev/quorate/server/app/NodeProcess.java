@@ -545,6 +545,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         security.close();
         access.close();
+        onEachLoop(index -> core.shards().get(index).collector().stop());
         storage.close(core::forOneLoop);
         monitoring.metricsText().close();
         onEachLoop(index -> adapters.get(index).close());

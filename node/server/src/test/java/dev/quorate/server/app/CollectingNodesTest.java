@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.PeerRequest.SpanAsked;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.CompactNodeRequest;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
@@ -29,7 +33,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +137,45 @@ class CollectingNodesTest {
         awaitNodes().until(() -> metric(1, "tombstones_collected_total") >= KEYS);
         assertThat(compact().getWaitingList()).isEmpty();
         awaitNodes().untilAsserted(() -> assertThat(runs).isEmptyDirectory());
+    }
+
+    @Test
+    void aNodeAnswersForTheProcessThatStoppedBeforeItAlsoWithOtherLoops() throws Exception {
+        nodes = LocalNodes.start(folder, 1, "", LocalNodes.TIMING.with(QUICK));
+        cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+        List<SpanAsked> spans = new ArrayList<>(List.of(new SpanAsked(0, 63, null), new SpanAsked(65472, 65535, null)));
+        for (PeerReply.EmptySpans shard : ask(spans)) {
+            shard.positions().stream()
+                    .forEach(at -> spans.set(
+                            at,
+                            new SpanAsked(
+                                    spans.get(at).firstLeaf(), spans.get(at).lastLeaf(), shard.moment())));
+        }
+        assertThat(spans).allMatch(span -> span.since() != null);
+
+        nodes.stop(1);
+        nodes.startWith(1, nodes.yaml(1) + "loops: 3\n");
+        assertThat(ask(spans))
+                .flatMap(shard -> shard.positions().stream().boxed().toList())
+                .containsExactly(0, 1);
+
+        nodes.stop(1);
+        nodes.startNode(1);
+        assertThat(ask(spans)).isNotEmpty().allMatch(shard -> shard.positions().isEmpty());
+    }
+
+    private List<PeerReply.EmptySpans> ask(List<SpanAsked> spans) throws Exception {
+        nodes.awaitReady();
+        CompletableFuture<PeerReply> reply = new CompletableFuture<>();
+        nodes.node(1)
+                .withCore(core -> core.router()
+                        .onPeerRequest(
+                                new NodeId(1),
+                                new PeerRequest.VouchForSpans(List.copyOf(spans)),
+                                Duration.ofHours(1),
+                                reply::complete));
+        awaitNodes().until(reply::isDone);
+        return ((PeerReply.SpansVouched) reply.get()).shards();
     }
 
     private CompactNodeResponse compact() {

@@ -54,6 +54,9 @@ final class LevelWitness {
             violated(message.from() + " sent " + request + " at level "
                     + ring.latest().level());
         }
+        if (request instanceof PeerRequest.VouchForSpans && !ring.latest().allows(Feature.SCALABLE_COLLECTION)) {
+            violated(message.from() + " sent " + request + " below the level of answers for spans");
+        }
         boolean ofFeeds = request instanceof PeerRequest.ChangePage
                 || request instanceof PeerRequest.Replicate copy && copy.changedSeconds() != 0;
         if (ofFeeds && !ring.latest().allows(Feature.CHANGES)) {

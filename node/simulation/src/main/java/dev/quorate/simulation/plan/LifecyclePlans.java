@@ -19,6 +19,7 @@ import java.util.List;
  */
 public final class LifecyclePlans {
     private static final Duration CHAOS = Duration.ofSeconds(10);
+    private static final Duration RESTART_EVERY = Duration.ofSeconds(1);
     private static final Tuning TUNING = PlanBuilder.tuning(1 << 20, 1000, Duration.ofSeconds(3));
 
     private LifecyclePlans() {}
@@ -60,6 +61,16 @@ public final class LifecyclePlans {
             builder.addFault(1 + random.nextInt(size), Fault.Kind.OLD_COPY, copiedAt, CHAOS.toNanos() - copiedAt);
         } else {
             builder.addFaults(random.between(0, 1), List.of(Fault.Kind.REDUNDANT_DISK_WIPED));
+        }
+        if (seed % 5 == 0) {
+            // A rolling restart, with stops so short that a collection outlasts them.
+            for (long at = 0; at < CHAOS.toNanos(); at += RESTART_EVERY.toNanos()) {
+                builder.addFault(
+                        1 + random.nextInt(size),
+                        Fault.Kind.GRACEFUL_RESTART,
+                        at,
+                        random.between(0, RESTART_EVERY.toNanos() / 4));
+            }
         }
         LinkSpec.Shape shape = random.chance(0.5) ? LinkSpec.Shape.CHAIN_THEN_MESH : LinkSpec.Shape.MESH;
         return builder.build(

@@ -40,6 +40,7 @@ public final class TestStorage implements Storage {
     private final EnumSet<Table> lostTables = EnumSet.noneOf(Table.class);
     private final List<Runnable> heldReads = new ArrayList<>();
     private final EnumMap<Table, Integer> scans = new EnumMap<>(Table.class);
+    private final EnumMap<Table, Integer> gets = new EnumMap<>(Table.class);
     private SimStorage.Character character = SimStorage.Character.MANUAL;
     private SimEventLoop loop;
     private SimStorage storage;
@@ -152,6 +153,11 @@ public final class TestStorage implements Storage {
         return scans.getOrDefault(table, 0);
     }
 
+    /** The number of single entries of that table that were requested. */
+    public int gets(Table table) {
+        return gets.getOrDefault(table, 0);
+    }
+
     public Map<Bytes, Bytes> content(Table table) {
         return storage.content(table);
     }
@@ -255,6 +261,7 @@ public final class TestStorage implements Storage {
         if (readsBroken) {
             throw new IllegalStateException("broken");
         }
+        gets.merge(table, 1, Integer::sum);
         Bytes preset = presets.get(Map.entry(table, key));
         CompletionStage<@Nullable Bytes> stored = storage.get(table, key);
         CompletionStage<@Nullable Bytes> found =

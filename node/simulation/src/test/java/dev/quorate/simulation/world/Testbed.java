@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * }</pre>
  */
 public class Testbed<N extends TestNode> {
-    private static final int MOST_NODES = 16;
+    private static final int MOST_NODES = 100;
 
     final SimWorld world;
     final SimClock clock;

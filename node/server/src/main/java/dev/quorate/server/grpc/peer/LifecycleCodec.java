@@ -9,6 +9,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.version.Tally;
 import dev.quorate.proto.peer.v1.Collect;
 import dev.quorate.proto.peer.v1.CounterCut;
@@ -19,13 +20,17 @@ import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.RaiseFloor;
 import dev.quorate.proto.peer.v1.ScanPage;
+import dev.quorate.proto.peer.v1.SpansVouched;
 import dev.quorate.proto.peer.v1.Vouch;
+import dev.quorate.proto.peer.v1.VouchForSpans;
 import dev.quorate.proto.peer.v1.VouchMoment;
 import dev.quorate.proto.peer.v1.Vouched;
 import dev.quorate.server.grpc.ProtoValues;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The messages of collections and scans between nodes. Decoders throw as those of {@link PeerCodec} do. */
 final class LifecycleCodec {
@@ -37,6 +42,8 @@ final class LifecycleCodec {
                     .setKeys(withCuts(vouch.keys()))
                     .addAllSince(
                             vouch.since().stream().map(LifecycleCodec::message).toList()));
+        } else if (step instanceof PeerRequest.VouchForSpans spans) {
+            operation.setVouchForSpans(message(spans));
         } else if (step instanceof PeerRequest.Collect collect) {
             operation.setCollect(Collect.newBuilder().setKeys(withCuts(collect.keys())));
         } else if (step instanceof PeerRequest.RaiseFloor raise) {
@@ -48,6 +55,53 @@ final class LifecycleCodec {
         return new PeerRequest.Vouch(
                 keys(message.getKeys()),
                 message.getSinceList().stream().map(LifecycleCodec::moment).toList());
+    }
+
+    /** Most spans have the same moment, which is sent once. */
+    private static VouchForSpans message(PeerRequest.VouchForSpans request) {
+        VouchForSpans.Builder message = VouchForSpans.newBuilder();
+        Map<Testimony.Moment, Integer> numbers = new LinkedHashMap<>();
+        for (PeerRequest.SpanAsked span : request.spans()) {
+            Testimony.Moment since = span.since();
+            message.addFirstLeaves(span.firstLeaf())
+                    .addFurtherLeaves(span.lastLeaf() - span.firstLeaf())
+                    .addSince(since == null ? 0 : numbers.computeIfAbsent(since, first -> numbers.size() + 1));
+        }
+        numbers.keySet().forEach(moment -> message.addMoments(message(moment)));
+        return message.build();
+    }
+
+    static PeerRequest request(VouchForSpans message) {
+        int count = message.getFirstLeavesCount();
+        Check.argument(
+                count > 0
+                        && count <= PeerRequest.VouchForSpans.MAX_SPANS
+                        && message.getFurtherLeavesCount() == count
+                        && message.getSinceCount() == count,
+                "%s spans with %s lengths and %s moments",
+                count,
+                message.getFurtherLeavesCount(),
+                message.getSinceCount());
+        int shift = LeafSums.DEPTH - ShardRange.MAX_BITS;
+        List<PeerRequest.SpanAsked> spans = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int first = message.getFirstLeaves(i);
+            int last = first + message.getFurtherLeaves(i);
+            int since = message.getSince(i);
+            Check.argument(
+                    first >= 0 && first <= last && last < LeafSums.LEAVES && (first >> shift) == (last >> shift),
+                    "the leaves %s to %s are not of one range",
+                    first,
+                    last);
+            Check.argument(
+                    since >= 0 && since <= message.getMomentsCount(),
+                    "moment %s of %s",
+                    since,
+                    message.getMomentsCount());
+            Testimony.Moment moment = since == 0 ? null : moment(message.getMoments(since - 1));
+            spans.add(new PeerRequest.SpanAsked(first, last, moment));
+        }
+        return new PeerRequest.VouchForSpans(spans);
     }
 
     static PeerRequest request(Collect message) {
@@ -138,6 +192,14 @@ final class LifecycleCodec {
                             .setObjecting(
                                     ByteString.copyFrom(testimony.objecting().toByteArray())));
             answer.setVouched(message);
+        } else if (reply instanceof PeerReply.SpansVouched vouched) {
+            SpansVouched.Builder message = SpansVouched.newBuilder();
+            vouched.shards()
+                    .forEach(shard -> message.addShardsBuilder()
+                            .setMoment(message(shard.moment()))
+                            .setFloor(shard.floor())
+                            .setPositions(ByteString.copyFrom(shard.positions().toByteArray())));
+            answer.setSpansVouched(message);
         } else if (reply instanceof PeerReply.FloorWatched watched) {
             answer.setFloorWatched(
                     FloorWatched.newBuilder().setAbove(watched.above()).setFloor(watched.floor()));
@@ -163,6 +225,15 @@ final class LifecycleCodec {
         Check.argument(!testimonies.isEmpty(), "an answer of no member");
         return new PeerReply.Vouched(
                 testimonies, message.getFloor(), message.getAdmitted(), List.copyOf(message.getLinksList()));
+    }
+
+    static PeerReply reply(SpansVouched message) {
+        return new PeerReply.SpansVouched(message.getShardsList().stream()
+                .map(shard -> new PeerReply.EmptySpans(
+                        moment(shard.getMoment()),
+                        shard.getFloor(),
+                        BitSet.valueOf(shard.getPositions().toByteArray())))
+                .toList());
     }
 
     static PeerReply reply(PageScanned message) {

@@ -202,6 +202,7 @@ final class PeerCodec {
                         handover(operation.getMoveBegin().getHandover()),
                         operation.getMoveBegin().getHeld());
             case VOUCH -> LifecycleCodec.request(operation.getVouch());
+            case VOUCH_FOR_SPANS -> LifecycleCodec.request(operation.getVouchForSpans());
             case COLLECT -> LifecycleCodec.request(operation.getCollect());
             case RAISE_FLOOR ->
                 new PeerRequest.RaiseFloor(operation.getRaiseFloor().getAbove());
@@ -296,6 +297,7 @@ final class PeerCodec {
                 new PeerReply.Replicated(contest(
                         answer.getReplicated().getAlone(),
                         answer.getReplicated().getBeside()));
+            case SPANS_VOUCHED -> LifecycleCodec.reply(answer.getSpansVouched());
             case VOUCHED -> LifecycleCodec.reply(answer.getVouched());
             case FLOOR_WATCHED ->
                 new PeerReply.FloorWatched(

@@ -320,7 +320,8 @@ class PeerCodecLawTest {
         List<KeyDigest> keys = List.of(
                 new KeyDigest(first, random.nextLong()),
                 new KeyDigest(last, random.nextLong(), new Tally.Cut(random.nextInt(9), 1 + random.nextInt(99))));
-        return switch (random.nextInt(7)) {
+        return switch (random.nextInt(8)) {
+            case 6 -> anySpans(random);
             case 0 -> new PeerRequest.Vouch(keys, random.nextBoolean() ? List.of() : List.of(anyMoment(random)));
             case 1 -> new PeerRequest.Collect(keys);
             case 2 -> new PeerRequest.RaiseFloor(random.nextLong());
@@ -348,10 +349,23 @@ class PeerCodecLawTest {
         };
     }
 
+    private static PeerRequest anySpans(Random random) {
+        List<Testimony.Moment> moments = List.of(anyMoment(random), anyMoment(random));
+        return new PeerRequest.VouchForSpans(random.ints(1 + random.nextInt(5), 0, 1024)
+                .mapToObj(range -> new PeerRequest.SpanAsked(
+                        64 * range + random.nextInt(32),
+                        64 * range + 31 + random.nextInt(33),
+                        random.nextBoolean() ? null : moments.get(random.nextInt(2))))
+                .toList());
+    }
+
     private static PeerReply anySmallReply(Random random) {
         Testimony testimony =
                 new Testimony(anyMoment(random), BitSet.valueOf(new long[] {random.nextLong()}), new BitSet());
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
+            case 5 ->
+                new PeerReply.SpansVouched(
+                        List.of(new PeerReply.EmptySpans(testimony.moment(), random.nextLong(), testimony.holding())));
             case 0 -> new PeerReply.Vouched(List.of(testimony), random.nextLong(), random.nextInt(100), List.of(2, 7));
             case 1 -> new PeerReply.FloorWatched(random.nextLong(), random.nextLong());
             case 2 ->
