@@ -1,5 +1,6 @@
 package dev.quorate.core.lifecycle;
 
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.MoveReport;
@@ -168,12 +169,19 @@ final class DueWalk {
         }
     }
 
+    /** Whether this node is the slot's first owner with a disk. */
+    private boolean leads(int slot) {
+        for (NodeId owner : node.table().owners(slot)) {
+            if (!node.ring().state().isVacant(owner)) {
+                return owner.equals(node.self());
+            }
+        }
+        return false;
+    }
+
     /** Whether this walk gathers the key. If it should but cannot, it notes how long the key has waited. */
     private boolean takes(DueTable.Reminder reminder) {
-        boolean own = node.table()
-                .owners(local.ownership().slot(reminder.hash()))
-                .get(0)
-                .equals(node.self());
+        boolean own = leads(local.ownership().slot(reminder.hash()));
         if (!own
                 && reminder.seconds()
                         >= ripeSeconds - lifetimes.config().takeOver().toSeconds()) {
