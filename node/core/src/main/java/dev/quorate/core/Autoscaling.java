@@ -1,11 +1,8 @@
 package dev.quorate.core;
 
-import dev.quorate.core.model.NodeId;
-import dev.quorate.core.topology.Outlook;
-import dev.quorate.core.topology.ReplacementKeeper;
-import java.util.Collections;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Feature;
@@ -15,8 +12,11 @@ import dev.quorate.core.scaling.ScalingDecision;
 import dev.quorate.core.scaling.ScalingMember;
 import dev.quorate.core.scaling.WorkHistory;
 import dev.quorate.core.scaling.WorkSample;
+import dev.quorate.core.topology.Outlook;
+import dev.quorate.core.topology.ReplacementKeeper;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +70,13 @@ public final class Autoscaling {
                 .after(
                         WorkHistory.INTERVAL,
                         () -> shards.ask(ShardSample::new, samples -> {
-                            history.add(WorkSample.sum(samples.stream().map(ShardSample::work).toList()), node.storage().space());
-                            condition = Collections.max(samples.stream().map(ShardSample::condition).toList());
+                            history.add(
+                                    WorkSample.sum(samples.stream()
+                                            .map(ShardSample::work)
+                                            .toList()),
+                                    node.storage().space());
+                            condition = Collections.max(
+                                    samples.stream().map(ShardSample::condition).toList());
                             if (WorkHistory.isChanging(node.ring().state())) {
                                 history.unsettle();
                             }

@@ -69,14 +69,6 @@ public record NodeEnvironment(
         CurrentRing ring = new CurrentRing(first);
         peers.exclude(peer -> ring.state().isVacant(peer));
         return new NodeContext(
-                self,
-                ring,
-                storage,
-                peers,
-                new ClusterClock(clock, metrics),
-                loop,
-                timers,
-                random,
-                metrics);
+                self, ring, storage, peers, new ClusterClock(clock, metrics), loop, timers, random, metrics);
     }
 }

@@ -17,6 +17,10 @@ public enum NodeState {
     /** Whether a peer gets more than pings and the ring: the node has loaded, both are members, and the peer's disk was not given up (rules.md Y6). */
     boolean servesPeer(NodeContext node, NodeId peer) {
         RingState ring = node.ring().state();
-        return this != STARTING && this != OLD_COPY && ring.isActive(node.self()) && ring.isActive(peer) && !ring.isVacant(peer);
+        return this != STARTING
+                && this != OLD_COPY
+                && ring.isActive(node.self())
+                && ring.isActive(peer)
+                && !ring.isVacant(peer);
     }
 }

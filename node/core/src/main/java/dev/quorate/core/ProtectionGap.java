@@ -1,15 +1,15 @@
 package dev.quorate.core;
 
-import dev.quorate.core.ring.Feature;
-import dev.quorate.core.topology.Outlook;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.link.SkippedBucket;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.topology.Outlook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,7 +53,8 @@ public record ProtectionGap(String text, String next) {
     static ProtectionGap ofAbsence(Outlook outlook) {
         Outlook.Remedy remedy = outlook.remedy();
         String state = outlook.isVacant() ? " is vacant, so its keys lack a replica. " : " is down. ";
-        String when = outlook.isOverdue() ? "now" : "in " + words(outlook.timeLeft().toSeconds());
+        String when =
+                outlook.isOverdue() ? "now" : "in " + words(outlook.timeLeft().toSeconds());
         String step = switch (remedy.action()) {
             case REPLACE -> "The cluster replaces it " + when + ", unless it returns or you run 'kvctl cluster pause'.";
             case VACATE -> "The cluster gives up its disk " + when + ", because " + remedy.reason() + ".";
@@ -80,11 +81,13 @@ public record ProtectionGap(String text, String next) {
             boolean longAway = view.verdict() != MemberView.Verdict.ALIVE
                     && (age == null ? view.isDown() : 2 * age.toSeconds() >= retentionSeconds);
             if (longAway && ring.withDisks().contains(view.node())) {
-                boolean hasNoSuccessor = ring.allows(Feature.VACANCIES) && ring.withDisks().size() <= ring.table().width();
+                boolean hasNoSuccessor = ring.allows(Feature.VACANCIES)
+                        && ring.withDisks().size() <= ring.table().width();
                 gaps.add(new ProtectionGap(
                         view.node() + " has been away for " + (age == null ? "an unknown time" : words(age.toSeconds()))
                                 + ". All cursors of the change feed of " + shortest.name() + " expire after "
-                                + words(retentionSeconds) + " without it: start it, or " + (hasNoSuccessor ? "give up its disk." : "replace it."),
+                                + words(retentionSeconds) + " without it: start it, or "
+                                + (hasNoSuccessor ? "give up its disk." : "replace it."),
                         "kvctl cluster " + (hasNoSuccessor ? "vacate " : "replace ") + view.node()));
             }
         }

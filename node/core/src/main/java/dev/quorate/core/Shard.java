@@ -1,7 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.replica.RecordRescue;
-import dev.quorate.core.peer.Work;
 import dev.quorate.core.antientropy.AntiEntropy;
 import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
@@ -33,10 +31,12 @@ import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.replica.ChangePages;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.LostKeys;
+import dev.quorate.core.replica.RecordRescue;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ScanPages;
@@ -72,7 +72,6 @@ import org.jspecify.annotations.Nullable;
 public final class Shard {
     /** The rest of the disk lasts while a member becomes vacant and the collection catches up. */
     private static final int FILLING_PERCENT = 70;
-
 
     private final NodeContext node;
     private final LocalReplica replica;
@@ -256,7 +255,9 @@ public final class Shard {
         }
         // While a link holds the collection up, a vacant member would free nothing.
         Collector.CollectionStatus collection = collector.status();
-        return collection.overdueSeconds() > 0 && collection.links().isEmpty() ? Work.Condition.FILLING : Work.Condition.SOUND;
+        return collection.overdueSeconds() > 0 && collection.links().isEmpty()
+                ? Work.Condition.FILLING
+                : Work.Condition.SOUND;
     }
 
     /** 0 to 100: how full the fullest queue of an operation is. */

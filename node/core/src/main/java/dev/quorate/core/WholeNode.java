@@ -1,7 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.topology.MemberHealth;
-import dev.quorate.core.topology.ReplacementKeeper;
 import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
@@ -30,8 +28,10 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.MemberHealth;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.core.topology.PlanScope;
+import dev.quorate.core.topology.ReplacementKeeper;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -75,8 +75,14 @@ class VacantMemberTest {
         vacate();
         List<PeerReply> replies = new ArrayList<>();
 
-        cluster.node(1).core().router().onPeerRequest(VACANT, new PeerRequest.AskHintCredits(1, 1), Duration.ofSeconds(1), replies::add);
-        cluster.node(1).core().router().onPeerRequest(VACANT, PeerRequest.ReadAccepted.INSTANCE, Duration.ofSeconds(1), replies::add);
+        cluster.node(1)
+                .core()
+                .router()
+                .onPeerRequest(VACANT, new PeerRequest.AskHintCredits(1, 1), Duration.ofSeconds(1), replies::add);
+        cluster.node(1)
+                .core()
+                .router()
+                .onPeerRequest(VACANT, PeerRequest.ReadAccepted.INSTANCE, Duration.ofSeconds(1), replies::add);
 
         assertThat(replies).containsExactly(PeerReply.Refused.NOT_READY, PeerReply.Refused.NOT_READY);
     }
@@ -90,7 +96,9 @@ class VacantMemberTest {
         former.whole().topology().pullFrom(new NodeId(1), later -> {});
         cluster.pass(Duration.ofSeconds(1));
 
-        assertThat(former.whole().ring().state().version()).as("the ring on the disk").isEqualTo(before);
+        assertThat(former.whole().ring().state().version())
+                .as("the ring on the disk")
+                .isEqualTo(before);
         assertThat(former.state()).isEqualTo(NodeState.OLD_COPY);
     }
 
@@ -106,8 +114,18 @@ class VacantMemberTest {
         CompletableFuture<Result<ClientAnswer>> result = cluster.write(
                 new NodeId(1),
                 new ClientWrite(
-                        "", Bytes.utf8("k"), Bytes.utf8("v"), Bytes.EMPTY, Consistency.DEFAULT, OptionalInt.of(w),
-                        OptionalInt.empty(), false, false, Bytes.EMPTY, 1, Mode.STRICT));
+                        "",
+                        Bytes.utf8("k"),
+                        Bytes.utf8("v"),
+                        Bytes.EMPTY,
+                        Consistency.DEFAULT,
+                        OptionalInt.of(w),
+                        OptionalInt.empty(),
+                        false,
+                        false,
+                        Bytes.EMPTY,
+                        1,
+                        Mode.STRICT));
         cluster.pass(Duration.ofSeconds(3));
         return result.getNow(null);
     }

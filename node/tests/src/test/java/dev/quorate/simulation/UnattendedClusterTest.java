@@ -3,10 +3,8 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.link.LinkConfig;
-import dev.quorate.simulation.world.LinkSpec;
-import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.core.ProtectionGap;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
@@ -23,9 +21,11 @@ import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Fleet;
+import dev.quorate.simulation.world.LinkSpec;
 import dev.quorate.simulation.world.Setup;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
+import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Subject;
 import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
@@ -78,8 +78,8 @@ class UnattendedClusterTest {
     @CsvSource({"Y6_COLLECTION_ASKS_VACANT_MEMBERS", "Y6_THE_FLOOR_WAITS_FOR_VACANT_MEMBERS"})
     @WithMistakes
     void aWaitForTheVacantMemberIsCaught(String mistake) {
-        assertThatThrownBy(() ->
-                        Planted.during(mistake, this::threeNodesKeepCollectingWhileOneIsDeadAndItServesAgainAfterItsReturn))
+        assertThatThrownBy(() -> Planted.during(
+                        mistake, this::threeNodesKeepCollectingWhileOneIsDeadAndItServesAgainAfterItsReturn))
                 .hasMessageContaining("expired keys are collected");
     }
 
@@ -92,8 +92,9 @@ class UnattendedClusterTest {
 
         assertThat(ring().vacant()).isEmpty();
         assertThat(gaps())
-                .containsExactly("n3 is down. The cluster does not replace it, because a slot needs 3 owners on different"
-                        + " hosts, and 2 hosts would be left; start its machine, or a new one. If a disk fills meanwhile, the cluster gives up that of n3.");
+                .containsExactly(
+                        "n3 is down. The cluster does not replace it, because a slot needs 3 owners on different"
+                                + " hosts, and 2 hosts would be left; start its machine, or a new one. If a disk fills meanwhile, the cluster gives up that of n3.");
     }
 
     @Test
@@ -105,7 +106,9 @@ class UnattendedClusterTest {
         pass(5);
         assertThat(gaps()).singleElement().asString().matches("n3 is down. The cluster replaces it in 1\\d s, .*");
 
-        workUntil("n3 is replaced", () -> ring().isGone(new NodeId(3)) && ring().moves().isEmpty());
+        workUntil(
+                "n3 is replaced",
+                () -> ring().isGone(new NodeId(3)) && ring().moves().isEmpty());
         pass(10);
         assertAllWritesHaveThreeReplicas();
     }
@@ -148,7 +151,8 @@ class UnattendedClusterTest {
         work(3 * REPLACE_AFTER_SECONDS);
         assertThat(gaps()).singleElement().asString().contains("n2 is recovering");
 
-        cluster.onAny(node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
+        cluster.onAny(
+                node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
         pass(1);
         assertThat(ring().vacant()).isEmpty();
     }
@@ -178,7 +182,8 @@ class UnattendedClusterTest {
         pass(15);
         assertThat(ring().voters()).contains(new NodeId(3));
 
-        cluster.onAny(node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
+        cluster.onAny(
+                node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
         pass(4);
 
         assertThat(ring().voters()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(4));
@@ -190,10 +195,13 @@ class UnattendedClusterTest {
         write("deleted", "old", null);
         pass(3);
         Key key = keyOf("deleted");
-        int outcast = cluster.owners(key).stream().mapToInt(NodeId::number).max().orElseThrow();
+        int outcast =
+                cluster.owners(key).stream().mapToInt(NodeId::number).max().orElseThrow();
         // The machine is cut off from its own cluster only.
         cluster.inflict(new Fault(0, Fault.Kind.ABSENCE, 0, 1000_000 * MILLI, outcast, outcast, 0, 1, 4));
-        workUntil("it is replaced", () -> ring().isGone(new NodeId(outcast)) && ring().moves().isEmpty());
+        workUntil(
+                "it is replaced",
+                () -> ring().isGone(new NodeId(outcast)) && ring().moves().isEmpty());
 
         write("deleted", null, null);
         pass(40);
@@ -265,10 +273,12 @@ class UnattendedClusterTest {
     }
 
     private void assertAllWritesHaveThreeReplicas() {
-        assertThat(acknowledged).isNotEmpty().allSatisfy(key -> assertThat(cluster.replicas(keyOf(key)))
-                .as(key)
-                .hasSize(3)
-                .allMatch(siblings -> siblings.size() == 1));
+        assertThat(acknowledged)
+                .isNotEmpty()
+                .allSatisfy(key -> assertThat(cluster.replicas(keyOf(key)))
+                        .as(key)
+                        .hasSize(3)
+                        .allMatch(siblings -> siblings.size() == 1));
         assertThat(cluster.serving()).hasSameSizeAs(ring().withDisks());
     }
 
@@ -283,8 +293,33 @@ class UnattendedClusterTest {
     private static ClusterSpec spec(int number, int nodes, List<Integer> datacenters) {
         int n = Math.min(3, nodes);
         Setup setup = new Setup(
-                number, nodes, n, n / 2 + 1, n / 2 + 1, nodes > 10 ? 7 : 3, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN, MILLI, false, 2 * MILLI, 0, MILLI,
-                Deployment.SKEW_MILLIS, 0, 20 * MILLI, 0.1, 32, 0, 0, false, Mode.STRICT, Mode.SLOPPY, Bucket.Repair.ASYNC, 1 << 20, nodes);
+                number,
+                nodes,
+                n,
+                n / 2 + 1,
+                n / 2 + 1,
+                nodes > 10 ? 7 : 3,
+                1,
+                1,
+                Bucket.BlindWrites.OVERWRITE_SEEN,
+                MILLI,
+                false,
+                2 * MILLI,
+                0,
+                MILLI,
+                Deployment.SKEW_MILLIS,
+                0,
+                20 * MILLI,
+                0.1,
+                32,
+                0,
+                0,
+                false,
+                Mode.STRICT,
+                Mode.SLOPPY,
+                Bucket.Repair.ASYNC,
+                1 << 20,
+                nodes);
         Deployment usual = Deployment.WITH_EXPIRY;
         LinkConfig links = new LinkConfig(1 << 20, 1000, Duration.ofMillis(200), Duration.ofSeconds(5));
         Tuning tuning = new Tuning(links, Duration.ofHours(1), Duration.ofSeconds(nodes))
@@ -320,7 +355,10 @@ class UnattendedClusterTest {
     }
 
     private List<String> keysStored() {
-        return cluster.records().map(record -> record.key().bytes().utf8()).distinct().toList();
+        return cluster.records()
+                .map(record -> record.key().bytes().utf8())
+                .distinct()
+                .toList();
     }
 
     private static Key keyOf(String key) {
@@ -355,12 +393,26 @@ class UnattendedClusterTest {
                 .toList();
         SimProcess process = members.get(writes++ % members.size());
         ClientWrite write = new ClientWrite(
-                Bucket.DEFAULT_NAME, Bytes.utf8(key), value == null ? null : Bytes.utf8(value), Bytes.EMPTY, Consistency.DEFAULT,
-                OptionalInt.empty(), OptionalInt.empty(), false, false, Bytes.EMPTY, 1, null, false, ttl);
-        process.loop().run(() -> Watched.whenComplete(process.core().router().write(write, null), process.loop(), (result, failure) -> {
-            if (key.startsWith("order") && result instanceof Result.Answered) {
-                acknowledged.add(key);
-            }
-        }));
+                Bucket.DEFAULT_NAME,
+                Bytes.utf8(key),
+                value == null ? null : Bytes.utf8(value),
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                null,
+                false,
+                ttl);
+        process.loop()
+                .run(() -> Watched.whenComplete(
+                        process.core().router().write(write, null), process.loop(), (result, failure) -> {
+                            if (key.startsWith("order") && result instanceof Result.Answered) {
+                                acknowledged.add(key);
+                            }
+                        }));
     }
 }

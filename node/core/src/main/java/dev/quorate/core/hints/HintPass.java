@@ -399,7 +399,10 @@ final class HintPass {
             return;
         }
         List<NodeId> row = ownership.writeOwners(held.key(), hash);
-        boolean inTime = hint.sinceHybridTime() >= oldest() && row.contains(owner) && !ownership.isLeaving() && !node.ring().state().isVacant(owner);
+        boolean inTime = hint.sinceHybridTime() >= oldest()
+                && row.contains(owner)
+                && !ownership.isLeaving()
+                && !node.ring().state().isVacant(owner);
         if (row.isEmpty() || inTime && !owner.equals(node.self())) {
             oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
             return;

@@ -49,7 +49,8 @@ final class RemoteCluster {
         this.context = context;
         this.node = context.node();
         this.transport = transport;
-        this.proof = new MembershipProof(context.local().whole(), context.config().callTimeout());
+        this.proof =
+                new MembershipProof(context.local().whole(), context.config().callTimeout());
         this.link = link;
         this.pingAtNanos = node.clock().nanos();
         this.judgeAtNanos = pingAtNanos;
@@ -124,7 +125,8 @@ final class RemoteCluster {
             }
             if (needsProof() && proof.isRefused()) {
                 return new Contact.Missing(
-                        "this node reaches no majority of its own voters, and may have been replaced: start the nodes that are down", false);
+                        "this node reaches no majority of its own voters, and may have been replaced: start the nodes that are down",
+                        false);
             }
             if (needsProof() && proof.asOf() == 0) {
                 return Contact.NOT_YET;

@@ -137,8 +137,7 @@ public final class Timekeeper {
         private boolean over;
 
         PollRound() {
-            List<NodeId> voting = electorate.of(
-                    node.self(), node.ring().state().withDisks());
+            List<NodeId> voting = electorate.of(node.self(), node.ring().state().withDisks());
             this.peers = voting.stream()
                     .filter(member -> !member.equals(node.self()))
                     .toList();

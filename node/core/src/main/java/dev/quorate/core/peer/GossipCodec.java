@@ -149,7 +149,17 @@ public final class GossipCodec {
         Work.Condition[] conditions = Work.Condition.values();
         int flags = in.intBetween(0, 2 * conditions.length - 1, "flags");
         return new Work(
-                demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, busiestSlot, busiestPercent, flags % 2 == 1, conditions[flags / 2]);
+                demand,
+                low,
+                peak,
+                steadySinceSeconds,
+                usedMiB,
+                diskMiB,
+                latePercent,
+                busiestSlot,
+                busiestPercent,
+                flags % 2 == 1,
+                conditions[flags / 2]);
     }
 
     private static void putHeartbeat(ByteWriter out, long heartbeat) {

@@ -1,6 +1,5 @@
 package dev.quorate.core.peer;
 
-import java.util.function.Predicate;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Matches the answers of peers with the requests that wait for them. Confined to the event loop.

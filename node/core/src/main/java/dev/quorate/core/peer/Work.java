@@ -64,11 +64,33 @@ public record Work(
             int busiestSlot,
             int busiestPercent,
             boolean hintsWait) {
-        this(demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, busiestSlot, busiestPercent, hintsWait, Condition.UNKNOWN);
+        this(
+                demand,
+                low,
+                peak,
+                steadySinceSeconds,
+                usedMiB,
+                diskMiB,
+                latePercent,
+                busiestSlot,
+                busiestPercent,
+                hintsWait,
+                Condition.UNKNOWN);
     }
 
     public Work with(Condition now) {
-        return new Work(demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, busiestSlot, busiestPercent, hintsWait, now);
+        return new Work(
+                demand,
+                low,
+                peak,
+                steadySinceSeconds,
+                usedMiB,
+                diskMiB,
+                latePercent,
+                busiestSlot,
+                busiestPercent,
+                hintsWait,
+                now);
     }
 
     public boolean hasPeak() {

@@ -1,7 +1,5 @@
 package dev.quorate.core.replica;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -17,7 +15,9 @@ import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,8 @@ public final class RecordRescue {
         }
         // A vacant owner has nothing to give.
         List<NodeId> others = owners.stream()
-                .filter(owner -> !owner.equals(node.self()) && !node.ring().state().isVacant(owner))
+                .filter(owner ->
+                        !owner.equals(node.self()) && !node.ring().state().isVacant(owner))
                 .toList();
         if (!others.isEmpty() && unrepaired.size() < MAX_UNDER_WAY) {
             unrepaired.put(hash, key);
@@ -131,23 +132,28 @@ public final class RecordRescue {
 
         void ask(List<NodeId> others) {
             for (NodeId owner : others) {
-                node.peers().call(owner, PeerRequest.Read.ofOwner(key, ownership.rowEpoch(hash)), TIMEOUT, new PeerCalls.Waiter() {
-                    @Override
-                    public void answered(PeerReply reply) {
-                        if (reply instanceof PeerReply.ReadReply read) {
-                            add(read.object());
-                        } else {
-                            complete = false;
-                        }
-                        settle();
-                    }
+                node.peers()
+                        .call(
+                                owner,
+                                PeerRequest.Read.ofOwner(key, ownership.rowEpoch(hash)),
+                                TIMEOUT,
+                                new PeerCalls.Waiter() {
+                                    @Override
+                                    public void answered(PeerReply reply) {
+                                        if (reply instanceof PeerReply.ReadReply read) {
+                                            add(read.object());
+                                        } else {
+                                            complete = false;
+                                        }
+                                        settle();
+                                    }
 
-                    @Override
-                    public void failed(PeerCalls.CallFailure failure) {
-                        complete = false;
-                        settle();
-                    }
-                });
+                                    @Override
+                                    public void failed(PeerCalls.CallFailure failure) {
+                                        complete = false;
+                                        settle();
+                                    }
+                                });
             }
         }
 

@@ -1,10 +1,10 @@
 package dev.quorate.core.ring;
 
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -276,7 +276,9 @@ public final class RingState {
     /** The entry of the node whose data directory has this uuid. */
     public @Nullable NodeEntry withDisk(String uuid) {
         for (NodeEntry entry : nodes.values()) {
-            if (!uuid.isEmpty() && !uuid.equals(NodeEntry.NO_DISK) && entry.uuid().equals(uuid)) {
+            if (!uuid.isEmpty()
+                    && !uuid.equals(NodeEntry.NO_DISK)
+                    && entry.uuid().equals(uuid)) {
                 return entry;
             }
         }
@@ -323,7 +325,10 @@ public final class RingState {
 
     /** The members that may own slots and have a disk, by number. Any of them may hold a record or a hint of any key. */
     public List<NodeId> withDisks() {
-        return table.members().stream().map(Member::id).filter(id -> !isVacant(id)).toList();
+        return table.members().stream()
+                .map(Member::id)
+                .filter(id -> !isVacant(id))
+                .toList();
     }
 
     /** The members whose disks were given up. They keep their places in the rows, but answer and acknowledge nothing. */

@@ -49,7 +49,16 @@ public record ScalingSettings(
             Duration leaveAfter,
             int reservedNodes,
             long reservedUntilSeconds) {
-        this(least, most, capacity, targetPercent, joinAfter, leaveAfter, reservedNodes, reservedUntilSeconds, Duration.ZERO);
+        this(
+                least,
+                most,
+                capacity,
+                targetPercent,
+                joinAfter,
+                leaveAfter,
+                reservedNodes,
+                reservedUntilSeconds,
+                Duration.ZERO);
     }
 
     public ScalingSettings {

@@ -96,7 +96,8 @@ final class Explanation {
         String when = held ? " as soon as possible" : " now";
         String wait = Words.duration(settings.joinAfter());
         if (difference > 0 && !decision.awaitingSuccessor().isEmpty()) {
-            return Words.nodes(difference) + " should join" + when + ", because " + Words.names(decision.awaitingSuccessor())
+            return Words.nodes(difference) + " should join" + when + ", because "
+                    + Words.names(decision.awaitingSuccessor())
                     + " stays down, and the other nodes cannot take its place.";
         }
         if (difference > 0) {

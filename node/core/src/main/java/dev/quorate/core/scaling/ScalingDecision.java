@@ -54,7 +54,9 @@ public final class ScalingDecision {
                 .limit(settings.isOn() && nodes() <= settings.most() ? 1 : 0)
                 .toList();
         this.racks = new RackTotals(staying, ring.table().width());
-        this.unhindered = settings.isOn() && !staying.isEmpty() ? Math.max(size(), awaitingSuccessor.isEmpty() ? 0 : nodes() + 1) : nodes();
+        this.unhindered = settings.isOn() && !staying.isEmpty()
+                ? Math.max(size(), awaitingSuccessor.isEmpty() ? 0 : nodes() + 1)
+                : nodes();
         if (unhindered > nodes() && holds.stream().noneMatch(Hold::holdsJoins)) {
             awaitingSuccessor.forEach(racks::growBeside);
             racks.growTo(unhindered);

@@ -1,12 +1,12 @@
 package dev.quorate.core.topology;
 
-import dev.quorate.core.ring.Replacements.Awaited;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.Replacements.Awaited;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
@@ -90,7 +90,8 @@ final class AutoReplacement {
                 .findFirst()
                 .orElse(null);
         if (ring.isVacant(member) || filling == null) {
-            String advice = ring.isVacant(member) ? "" : ". If a disk fills meanwhile, the cluster gives up that of " + member;
+            String advice =
+                    ring.isVacant(member) ? "" : ". If a disk fills meanwhile, the cluster gives up that of " + member;
             String next = ring.scaling().isOn() ? "kvctl autoscale status" : STATUS;
             return waiting(new Objection(lacks + "; start its machine, or a new one" + advice, next), true);
         }
@@ -99,8 +100,7 @@ final class AutoReplacement {
             return waiting(moving, true);
         }
         String reason = lacks + ", and the disk of " + filling + " fills while collection waits";
-        return new Choice(
-                new Remedy(Action.VACATE, true, reason, STATUS), Admissions.vacate(ring, member));
+        return new Choice(new Remedy(Action.VACATE, true, reason, STATUS), Admissions.vacate(ring, member));
     }
 
     private static Choice waiting(Objection objection, boolean needsMachine) {
@@ -127,13 +127,16 @@ final class AutoReplacement {
     }
 
     private Attempt replace(RingState base, NodeId member) {
-        Step step = planner.commit(base, scopes.apply(new TreeMap<>(Map.of(member, new StagedChange.Replace(null, false)))));
+        Step step = planner.commit(
+                base, scopes.apply(new TreeMap<>(Map.of(member, new StagedChange.Replace(null, false)))));
         if (step instanceof Step.To to) {
             if (to.next().moves().stream().anyMatch(move -> to.next().isVacant(move.to()))) {
                 return new Attempt(null, "a vacant member would have to take some of its slots");
             }
             String domain = lostFaultDomain(member, to.next());
-            return domain.isEmpty() ? new Attempt(to.next(), "") : new Attempt(null, "it is the last node of " + domain);
+            return domain.isEmpty()
+                    ? new Attempt(to.next(), "")
+                    : new Attempt(null, "it is the last node of " + domain);
         }
         Rejection why = ((Step.Not) step).rejection();
         return new Attempt(
@@ -164,10 +167,12 @@ final class AutoReplacement {
 
     /** Without a controller, each long outage would shrink the cluster for good, unless a new machine has taken the place. */
     private RingState awaiting(NodeId member, RingState next) {
-        boolean shrinks = ring.statusOf(member) == NodeStatus.NORMAL
-                && joiners().stream().allMatch(this::hasReturned);
+        boolean shrinks =
+                ring.statusOf(member) == NodeStatus.NORMAL && joiners().stream().allMatch(this::hasReturned);
         return shrinks && !ring.scaling().isOn()
-                ? next.amend().replacements(next.replacements().awaiting(new Awaited(member, ring.nextNodeNumber()))).build()
+                ? next.amend()
+                        .replacements(next.replacements().awaiting(new Awaited(member, ring.nextNodeNumber())))
+                        .build()
                 : next;
     }
 
@@ -176,7 +181,9 @@ final class AutoReplacement {
     RingState readmission() {
         List<Awaited> awaited = new ArrayList<>(ring.replacements().awaited());
         if (awaited.removeIf(machine -> ring.withDisks().stream().anyMatch(member -> isOn(machine, member)))) {
-            return ring.edit().replacements(ring.replacements().withAwaited(awaited)).build();
+            return ring.edit()
+                    .replacements(ring.replacements().withAwaited(awaited))
+                    .build();
         }
         boolean due = !joiners().isEmpty()
                 && joiners().stream().allMatch(joiner -> hasReturned(joiner) && isReady(joiner))

@@ -1,6 +1,5 @@
 package dev.quorate.core.topology;
 
-import java.util.List;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Bucket;
@@ -8,6 +7,7 @@ import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,8 @@ final class LossChecks {
     @Nullable
     Objection ofRing(NodeId member) {
         for (Bucket bucket : buckets) {
-            // The other owners may then lack an acknowledged write, or the former disk may answer a read alone (rules.md Y2).
+            // The other owners may then lack an acknowledged write, or the former disk may answer a read alone
+            // (rules.md Y2).
             if (Math.min(bucket.r(), bucket.w()) < 2) {
                 return new Objection(
                         "the bucket " + bucket.name() + " has R=" + bucket.r() + " and W=" + bucket.w()

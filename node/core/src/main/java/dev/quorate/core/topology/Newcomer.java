@@ -34,7 +34,8 @@ public record Newcomer(
 
     public Newcomer {
         Check.argument(isWeight(weight), "weight %s is not a positive number", weight);
-        Check.argument(isLabel(uuid) && !uuid.equals(NodeEntry.NO_DISK), "'%s' is not a valid id of a data directory", uuid);
+        Check.argument(
+                isLabel(uuid) && !uuid.equals(NodeEntry.NO_DISK), "'%s' is not a valid id of a data directory", uuid);
         Check.argument(
                 isLabel(datacenter) && isLabel(rack) && isLabel(host),
                 "'%s', '%s', '%s' are not valid labels of datacenter, rack and host",

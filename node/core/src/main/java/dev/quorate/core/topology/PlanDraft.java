@@ -74,8 +74,10 @@ final class PlanDraft {
         this.begins = GrowthPlanning.staged(ring, buckets);
         this.changes = scope.changes(ring);
         this.leftOut = scope.leftOut(ring);
-        this.down = new TreeSet<>(
-                ring.active().stream().map(NodeEntry::id).filter(scope.isDown().or(ring::isVacant)).toList());
+        this.down = new TreeSet<>(ring.active().stream()
+                .map(NodeEntry::id)
+                .filter(scope.isDown().or(ring::isVacant))
+                .toList());
     }
 
     /** The result of drafting. */

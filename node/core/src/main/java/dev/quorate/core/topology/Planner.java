@@ -1,6 +1,5 @@
 package dev.quorate.core.topology;
 
-import java.util.OptionalLong;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -82,8 +82,7 @@ final class Planner {
                     .with("would_be", Long.toHexString(draft.id())));
         }
         if (!draft.shortOfSurvivors.isEmpty()) {
-            Rejection tooFew =
-                    Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString());
+            Rejection tooFew = Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString());
             List<NodeId> missed = new Survivors(draft).missed();
             return new Step.Not(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
         }

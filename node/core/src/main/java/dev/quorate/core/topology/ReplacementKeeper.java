@@ -65,11 +65,16 @@ public final class ReplacementKeeper {
         Metrics metrics = context.metrics();
         this.replaced = metrics.counter("members_replaced_total", "Overdue members that this node has replaced");
         this.vacated = metrics.counter("members_vacated_total", "Overdue members that this node has made vacant");
-        metrics.gauge("members_vacant", "Members whose disks were given up", () -> ring().vacant().size());
+        metrics.gauge(
+                "members_vacant",
+                "Members whose disks were given up",
+                () -> ring().vacant().size());
         metrics.gauge(
                 "members_overdue",
                 "Members that have been down for replace-after, and still have their disks",
-                () -> overdue(health()).filter(member -> !ring().isVacant(member)).count());
+                () -> overdue(health())
+                        .filter(member -> !ring().isVacant(member))
+                        .count());
         context.ring().onChange((before, now) -> tickIfNeeded());
     }
 
@@ -194,7 +199,8 @@ public final class ReplacementKeeper {
 
     private Remedy remedy(NodeId member, Function<NodeId, MemberHealth> health) {
         return ring().scaling().replaces()
-                ? remedies.computeIfAbsent(member, absent -> judge(health).about(member).remedy())
+                ? remedies.computeIfAbsent(
+                        member, absent -> judge(health).about(member).remedy())
                 : TURNED_OFF;
     }
 

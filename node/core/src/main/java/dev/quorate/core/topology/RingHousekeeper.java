@@ -1,6 +1,5 @@
 package dev.quorate.core.topology;
 
-import java.util.function.Predicate;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.MoveReport;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 

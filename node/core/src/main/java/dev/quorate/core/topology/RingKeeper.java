@@ -158,7 +158,8 @@ final class RingKeeper {
     /** With the later ring, the disk would look up to date to every peer, also after a restart. A removed node needs that ring to learn of its removal. */
     private boolean mayStore(RingState committed) {
         if (committed.isVacant(self)) {
-            // The disk keeps a ring that the floor will pass, so it stays refused when another disk has its place (rules.md Y6).
+            // The disk keeps a ring that the floor will pass, so it stays refused when another disk has its place
+            // (rules.md Y6).
             if (disk == Disk.EMPTY || disk == Disk.WITH_RECORDS) {
                 becomeOldCopy(committed.version());
             }

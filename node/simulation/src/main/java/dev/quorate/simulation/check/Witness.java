@@ -314,7 +314,12 @@ final class Witness {
                 process.clusterMillis() - NodeSettings.HINT_WINDOW.toMillis() + HybridClock.MAX_AHEAD_MILLIS);
         boolean outdated =
                 before.hints().stream().anyMatch(hint -> hint.owner().equals(owner) && hint.sinceHybridTime() < oldest);
-        return (!row.contains(owner) || leaves || outdated || process.ring(ring.latest()).isVacant(owner)) && after != null && (member || forOthers);
+        return (!row.contains(owner)
+                        || leaves
+                        || outdated
+                        || process.ring(ring.latest()).isVacant(owner))
+                && after != null
+                && (member || forOthers);
     }
 
     /**

@@ -84,9 +84,10 @@ public final class TypePlans {
                 cluster.setup(),
                 new Deployment(usual.datacenters(), Feature.LATEST_LEVEL, 0, usual.localPercent(), usual.lifecycle()),
                 new Tuning(
-                        tuning.links(),
-                        tuning.floorInterval(),
-                        Objects.requireNonNullElse(tuning.antiEntropyInterval(), Duration.ofSeconds(2))).replacingAfter(tuning.replaceAfter()),
+                                tuning.links(),
+                                tuning.floorInterval(),
+                                Objects.requireNonNullElse(tuning.antiEntropyInterval(), Duration.ofSeconds(2)))
+                        .replacingAfter(tuning.replaceAfter()),
                 cluster.mostLoops(),
                 cluster.faults(),
                 cluster.changes(),

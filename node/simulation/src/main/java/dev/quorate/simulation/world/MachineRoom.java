@@ -1,6 +1,5 @@
 package dev.quorate.simulation.world;
 
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.membership.Electorate;
@@ -10,6 +9,7 @@ import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;

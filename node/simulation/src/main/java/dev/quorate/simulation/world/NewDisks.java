@@ -39,15 +39,8 @@ final class NewDisks {
     /** The machine runs no process, and has an empty disk. */
     void join(SimMachine machine, String uuid, int firstTurn) {
         String host = "m" + machine.number();
-        Newcomer newcomer = new Newcomer(
-                uuid,
-                1,
-                "dc",
-                "rack",
-                host,
-                host + ":1",
-                peerAddress(machine.number()),
-                host + ":3");
+        Newcomer newcomer =
+                new Newcomer(uuid, 1, "dc", "rack", host, host + ":1", peerAddress(machine.number()), host + ":3");
         ask(machine, machine.disk(), newcomer, firstTurn);
     }
 

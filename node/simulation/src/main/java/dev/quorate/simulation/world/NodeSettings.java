@@ -1,6 +1,5 @@
 package dev.quorate.simulation.world;
 
-import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
@@ -12,6 +11,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
@@ -295,7 +295,10 @@ public final class NodeSettings {
             joining.add(member(number));
         }
         return RingState.of(
-                table(), joining, deployment.level(), node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "")
+                        table(),
+                        joining,
+                        deployment.level(),
+                        node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "")
                 .amend()
                 .scaling(ScalingSettings.DEFAULTS.withReplaceAfter(replaceAfter))
                 .build();

@@ -1,6 +1,5 @@
 package dev.quorate.simulation.world;
 
-import java.util.function.Supplier;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.ShardEntries;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

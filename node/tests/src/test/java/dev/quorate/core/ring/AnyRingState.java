@@ -167,7 +167,8 @@ final class AnyRingState {
             edit.replacements(
                     random.nextBoolean()
                             ? edit.replacements.withDiskChange()
-                            : edit.replacements.awaiting(new Replacements.Awaited(new NodeId(1 + random.nextInt(300)), 301)));
+                            : edit.replacements.awaiting(
+                                    new Replacements.Awaited(new NodeId(1 + random.nextInt(300)), 301)));
         }
     }
 

@@ -268,7 +268,9 @@ final class ScalingDecisionTest {
         lost.add(new NodeId(2));
 
         assertThat(decision().nodes()).isEqualTo(3);
-        assertThat(decision().racks()).extracting(ScalingDecision.RackTotal::wanted).containsExactly(1, 2, 1);
+        assertThat(decision().racks())
+                .extracting(ScalingDecision.RackTotal::wanted)
+                .containsExactly(1, 2, 1);
         assertThat(decision().explanation())
                 .contains("1 node should join now, because n2 stays down, and the other nodes cannot take its place.");
     }

@@ -153,12 +153,17 @@ class AutoReplacementTest {
         Y3_OTHER_DOWN_NODES_ARE_IGNORED(3, "n1 is down too", test -> test.health.put(new NodeId(1), DOWN)),
         Y3_RECOVERING_NODES_ARE_IGNORED(
                 4, "n1 is recovering", test -> test.health.put(new NodeId(1), alive(Condition.RECOVERING))),
-        RESTARTED(4, "n1 is not known", test -> test.health.put(new NodeId(1), new MemberHealth(Liveness.ALIVE, 1, null))),
+        RESTARTED(
+                4,
+                "n1 is not known",
+                test -> test.health.put(new NodeId(1), new MemberHealth(Liveness.ALIVE, 1, null))),
         UNREACHABLE(4, "n1 is not known", test -> test.health.put(new NodeId(1), MemberHealth.UNKNOWN)),
         Y4_RESTORED_SLOTS_ARE_IGNORED(6, "the slots of a replaced node", test -> test.plan(Move.MoveKind.RECOVER)),
         Y4_VACANT_MEMBERS_ARE_IGNORED(3, "shares slots with n1", test -> test.vacate(new NodeId(1))),
         MOVING(4, "1 transfers", test -> {
-            test.ring.withDisks().forEach(node -> test.disks.put(node, new PlanScope.DiskUse(84L << 30, 100L << 30, false)));
+            test.ring
+                    .withDisks()
+                    .forEach(node -> test.disks.put(node, new PlanScope.DiskUse(84L << 30, 100L << 30, false)));
             test.plan(Move.MoveKind.MOVE);
         });
 
@@ -188,7 +193,8 @@ class AutoReplacementTest {
                 .as("an operator's command")
                 .isInstanceOfSatisfying(
                         Step.Not.class,
-                        not -> assertThat(not.rejection().details().get("because")).contains(doubt.reason));
+                        not -> assertThat(not.rejection().details().get("because"))
+                                .contains(doubt.reason));
     }
 
     @ParameterizedTest
@@ -203,11 +209,13 @@ class AutoReplacementTest {
     void anOperatorMayVacateOnlyAMemberThatIsDown() {
         cluster(3);
 
-        assertThat(AutoReplacement.vacate(OTHER, this::healthOf, planner).on(ring)).isInstanceOf(Step.Not.class);
+        assertThat(AutoReplacement.vacate(OTHER, this::healthOf, planner).on(ring))
+                .isInstanceOf(Step.Not.class);
         ring = ((Step.To) AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring)).next();
 
         assertThat(ring.vacant()).containsExactly(DEAD);
-        assertThat(AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring)).isEqualTo(Step.Done.INSTANCE);
+        assertThat(AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring))
+                .isEqualTo(Step.Done.INSTANCE);
     }
 
     @Test
@@ -352,7 +360,8 @@ class AutoReplacementTest {
     }
 
     private NodeId admit(String host, String rack) {
-        Change admission = Admissions.admit(machine(host, rack, "new"), id -> healthOf(id).isDown());
+        Change admission =
+                Admissions.admit(machine(host, rack, "new"), id -> healthOf(id).isDown());
         ring = ((Step.To) admission.on(ring)).next();
         return ring.withDisk("new").id();
     }
@@ -381,7 +390,10 @@ class AutoReplacementTest {
 
     private AutoReplacement judge() {
         return new AutoReplacement(
-                ring, this::healthOf, planner, beside -> new PlanScope(beside, id -> healthOf(id).isDown(), disks));
+                ring,
+                this::healthOf,
+                planner,
+                beside -> new PlanScope(beside, id -> healthOf(id).isDown(), disks));
     }
 
     private Choice choice() {

@@ -50,8 +50,8 @@ class DownTimesTest {
     @Test
     @WithMistakes
     void aCountThatIgnoresTheOthersIsCaught() {
-        assertThatThrownBy(() ->
-                        Planted.during("Y1_OTHER_ABSENCES_ARE_IGNORED", this::theCountStandsStillWhileAnotherMemberIsAway))
+        assertThatThrownBy(() -> Planted.during(
+                        "Y1_OTHER_ABSENCES_ARE_IGNORED", this::theCountStandsStillWhileAnotherMemberIsAway))
                 .hasMessageContaining("215");
     }
 

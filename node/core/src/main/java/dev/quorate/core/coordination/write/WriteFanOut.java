@@ -449,7 +449,8 @@ final class WriteFanOut {
                 return record;
             }
             // An owner would drop a hint for a vacant member at once.
-            StoredRecord hinted = owns() && node.ring().state().isVacant(owner()) ? record : keeper.withHint(record, owner());
+            StoredRecord hinted =
+                    owns() && node.ring().state().isVacant(owner()) ? record : keeper.withHint(record, owner());
             hint = hinted.hintFor(owner()) == null ? HintState.TRIED : HintState.COMMITTING;
             if (hinted != record) {
                 keeper.kept();
