@@ -3,6 +3,7 @@ package dev.quorate.simulation;
 import static dev.quorate.simulation.OperatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.simulation.SteadyClients.Request;
 import dev.quorate.simulation.world.Fault;
@@ -14,12 +15,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How many requests a fault may fail, and for how long. Tests with real processes cannot tell, since a busy machine fails requests too. */
 class FailedRequestsTest {
     private static final long MOST_FAILURES_OF_A_CLIENT = 3;
     private static final Duration UNTIL_NOTICED = Duration.ofSeconds(2);
+    private static final double ABOUT_100_MS = 0.65;
 
     private final OperatedCluster operated = OperatedCluster.start(1, 1);
     private final SimCluster cluster = operated.cluster();
@@ -64,6 +67,19 @@ class FailedRequestsTest {
 
         operated.pass(3);
         assertFewFailedAtFirst();
+    }
+
+    /** A client that follows no shares may stay at the first node, so that has the fault too. */
+    @ParameterizedTest
+    @CsvSource({"STALLED_DISK, 1", "STALLED_DISK, 2", "SLOW_SYNCS, 1", "SLOW_LINKS, 1", "SHORT_PAUSES, 2"})
+    void aLimpingNodeFailsNoRequestInAnyTypeOfBucket(Fault.Kind kind, int node) {
+        EveryKindOfWrite writes = new EveryKindOfWrite(operated);
+        cluster.inflict(new Fault(0, kind, 0, 600 * SECOND, node, node, 0, ABOUT_100_MS, 0));
+        for (int key = 0; key < 4; key++) {
+            writes.assertAllSucceed(Bytes.utf8("k" + key));
+        }
+        operated.pass(3);
+        assertNoneFailed();
     }
 
     @Test
