@@ -557,7 +557,7 @@ final class Engine implements Cluster.Listener {
                         call.allowsDuplicates(),
                         call.uncertain != null,
                         call.answeredAttempts,
-                        call.persistent),
+                        call.persistent || settings.limits().persistent()),
                 failure);
         carryOut(call, failure, decision);
     }

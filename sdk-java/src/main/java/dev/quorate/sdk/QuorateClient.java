@@ -134,6 +134,7 @@ public final class QuorateClient implements AutoCloseable {
         private int maxCarriedContexts = 65_536;
         private long maxCarriedContextBytes = 16 << 20;
         private int retryReserve = 100;
+        private boolean persistent;
         private @Nullable String clusterId;
         private @Nullable String datacenter;
         private @Nullable String writer;
@@ -312,6 +313,12 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
+        /** For tests with real nodes. Five attempts take half a second, and a busy machine can stall a node for longer. */
+        Builder persistent() {
+            persistent = true;
+            return this;
+        }
+
         /** For tests, which move the clock themselves. */
         Builder time(ClientTime time) {
             this.time = time;
@@ -339,7 +346,8 @@ public final class QuorateClient implements AutoCloseable {
                                     maxInFlightBytes,
                                     maxCarriedContexts,
                                     maxCarriedContextBytes,
-                                    retryReserve),
+                                    retryReserve,
+                                    persistent),
                             transport,
                             new ClientSettings.Destination(clusterId, datacenter),
                             listener,

@@ -69,6 +69,19 @@ class RefusalsTest implements Closeable {
     }
 
     @Test
+    void aPersistentClientGoesOnAfterFiveAttempts() {
+        cluster.nodes.forEach(node -> node.reaction = request -> puts() > RetryPolicy.MAX_ATTEMPTS
+                ? new Reaction.Serve()
+                : FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED"));
+
+        try (QuorateClient persistent = cluster.client(cluster.builder().persistent())) {
+            persistent.bucket("default", Codec.utf8()).put("k", "v");
+        }
+
+        assertThat(puts()).isEqualTo(RetryPolicy.MAX_ATTEMPTS + 1);
+    }
+
+    @Test
     void anOverloadedNodeGetsThePauseThatItAsksFor() {
         cluster.nodes.forEach(node -> node.reaction = request -> refusal(Reason.OVERLOADED));
 

@@ -1,5 +1,6 @@
 package dev.quorate.integration.api;
 
+import static dev.quorate.integration.load.Starvation.patientClient;
 import static dev.quorate.integration.process.Complaints.assertComplains;
 import static dev.quorate.integration.process.Complaints.complaint;
 import static dev.quorate.integration.process.Complaints.reason;
@@ -355,10 +356,6 @@ final class BadRequestIT {
         } finally {
             channel.shutdownNow();
         }
-    }
-
-    private static QuorateClient.Builder patientClient() {
-        return QuorateClient.builder().requestTimeout(QuorateClient.LONGEST_TIMEOUT);
     }
 
     private static Programs.Ended kvctl(String... arguments) {

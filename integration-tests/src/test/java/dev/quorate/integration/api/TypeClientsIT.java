@@ -146,7 +146,8 @@ final class TypeClientsIT {
     @EnumSource
     void numbersAndSetsNeedNoCodec(Transport transport) {
         String key = transport.name();
-        try (QuorateClient client = client().transport(transport).build()) {
+        try (QuorateClient client =
+                cluster.patientBuilder().transport(transport).build()) {
             assertThat(client.bucket(BUCKETS_BY_TYPE.get("counter")).increment(key))
                     .isEqualTo(1);
             client.bucket(BUCKETS_BY_TYPE.get("set")).add(key, "pen", "lamp", "book");
@@ -157,8 +158,7 @@ final class TypeClientsIT {
 
     @Test
     void updatesOfSeveralClientsAllCount() {
-        List<QuorateClient> clients =
-                Stream.generate(() -> client().build()).limit(4).toList();
+        List<QuorateClient> clients = Stream.generate(cluster::client).limit(4).toList();
         try {
             List<Bucket<String>> buckets = clients.stream()
                     .map(client -> client.bucket(BUCKETS_BY_TYPE.get("linearizable"), Codec.utf8()))
@@ -171,10 +171,6 @@ final class TypeClientsIT {
         } finally {
             clients.forEach(QuorateClient::close);
         }
-    }
-
-    private static QuorateClient.Builder client() {
-        return cluster.patientBuilder().attemptTimeout(Duration.ofSeconds(15));
     }
 
     private static String succeeds(String command) {

@@ -2,6 +2,7 @@ package dev.quorate.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
@@ -33,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * A test that needs only the wire, a command or a client takes the {@link SharedCluster}.
  */
 public final class Cluster implements AutoCloseable {
-    private static final int AMPLE_RETRIES = 1_000_000;
-
     private final ClusterPlan plan;
     private final List<ClusterNode> nodes;
     private final List<ClusterNode> former = new CopyOnWriteArrayList<>();
@@ -272,12 +271,9 @@ public final class Cluster implements AutoCloseable {
         return patientBuilder().build();
     }
 
-    /** The settings of {@link #client}: the longest deadline, and a budget of retries that no burst of refusals uses up. */
+    /** The settings of {@link #client}. */
     public QuorateClient.Builder patientBuilder() {
-        return authorize(QuorateClient.builder()
-                .seeds(seeds())
-                .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
-                .retryReserve(AMPLE_RETRIES));
+        return authorize(Starvation.patientClient().seeds(seeds()));
     }
 
     /** For tests of what an application notices of a fault within its usual deadline. */

@@ -5,12 +5,16 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
+import dev.quorate.sdk.PersistentClients;
+import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,16 +31,36 @@ public final class Starvation {
     private static final Set<Reason> REASONS =
             EnumSet.of(Reason.OVERLOADED, Reason.DEADLINE, Reason.QUORUM_NOT_MET, Reason.NOT_ENOUGH_REPLICAS_ALIVE);
 
+    private static final int AMPLE_RETRIES = 1_000_000;
+
+    /** A linearizable write that goes to a second node may end with an unknown outcome. */
+    private static final Duration LONG_ATTEMPT = QuorateClient.LONGEST_TIMEOUT.dividedBy(2);
+
     private Starvation() {}
+
+    /** Its clients repeat such failures until the longest deadline, and do not give up an attempt at a node that is merely slow. */
+    public static QuorateClient.Builder patientClient() {
+        return PersistentClients.builder()
+                .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
+                .attemptTimeout(LONG_ATTEMPT)
+                .retryReserve(AMPLE_RETRIES);
+    }
+
+    /** @param reason as in docs/errors.md */
+    public static boolean explainsReason(String reason) {
+        return REASONS.stream().anyMatch(known -> known.name().equals(reason));
+    }
 
     /** @param failure of the SDK, or of a plain gRPC stub */
     public static boolean explains(Throwable failure) {
         if (failure instanceof CompletionException && failure.getCause() != null) {
             return explains(failure.getCause());
         }
+        if (failure instanceof StatusException checked) {
+            return explains(checked.getStatus().asRuntimeException(checked.getTrailers()));
+        }
         if (failure instanceof StatusRuntimeException status) {
-            return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
-                    || REASONS.stream().anyMatch(reason -> reason.name().equals(reasonOf(status)));
+            return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED || explainsReason(reasonOf(status));
         }
         return failure instanceof QuorateException refused
                 && (REASONS.contains(refused.reason()) || isIncompleteDelete(refused));
@@ -48,7 +72,8 @@ public final class Starvation {
                 && failure.details().getOrDefault("cause", "").contains("may still hold a value");
     }
 
-    private static String reasonOf(StatusRuntimeException failure) {
+    /** Empty if the failure has not come from a node. */
+    public static String reasonOf(StatusRuntimeException failure) {
         try {
             for (Any detail : StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers())
                     .getDetailsList()) {
@@ -70,8 +95,8 @@ public final class Starvation {
     }
 
     /**
-     * Makes a call for each item, {@link Trial#IN_FLIGHT} at a time, and again for those that fail in this way. The SDK gives up after five refusals,
-     * which take half a second, and a slow disk may refuse writes for much longer.
+     * Makes a call for each item, {@link Trial#IN_FLIGHT} at a time, and again for those that fail in this way. A slow disk may refuse writes for longer
+     * than a call may take.
      */
     public static <T> void outlastEach(List<T> items, Function<T, CompletableFuture<?>> call) {
         for (int first = 0; first < items.size(); first += Trial.IN_FLIGHT) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.integration.cluster.SeededNode;
-import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Complaints;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
@@ -130,11 +130,10 @@ class OwnAuthorityIT {
     }
 
     private QuorateClient shop() {
-        return QuorateClient.builder()
+        return Starvation.patientClient()
                 .seeds(nodes.get(1).host + ":7400")
                 .ca(folder.resolve("ca.crt"))
                 .certificate(folder.resolve("shop.crt"), folder.resolve("shop.key"))
-                .requestTimeout(Trial.TIMEOUT)
                 .build();
     }
 

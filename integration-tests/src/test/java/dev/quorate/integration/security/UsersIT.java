@@ -158,11 +158,7 @@ final class UsersIT {
     }
 
     private QuorateClient client(String token) {
-        return QuorateClient.builder()
-                .seeds(cluster.seeds())
-                .token(token)
-                .requestTimeout(Trial.TIMEOUT)
-                .build();
+        return cluster.patientBuilder().token(token).build();
     }
 
     private Ended succeeds(String line) {

@@ -227,8 +227,7 @@ final class RollingUpgradeIT {
             values.put(when + " " + number, number + "x".repeat(40 * number));
         }
         Bucket<String> bucket = client.bucket("default", Codec.utf8());
-        WriteOptions patient = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
-        values.forEach((key, value) -> bucket.put(key, value, patient));
+        values.forEach(bucket::put);
         return values;
     }
 

@@ -9,7 +9,6 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
-import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.WriteOptions;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import java.util.concurrent.FutureTask;
  */
 final class TypedWrites implements AutoCloseable {
     private static final WriteOptions WRITES = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
-    private static final ReadOptions READS = ReadOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
 
     /** Leaves the processor to the nodes that start. */
     private static final long PAUSE_MILLIS = 50;
@@ -80,12 +78,10 @@ final class TypedWrites implements AutoCloseable {
         assertThat(written).isNotEmpty();
         for (int number : written) {
             String key = "once" + number;
-            assertThat(latest.get(key, READS).value()).isEqualTo(key);
-            assertThat(linearizable.get(key, READS).value()).isEqualTo(key);
-            assertThat(counters.get(key, READS).value()).as(key).isEqualTo(String.valueOf(number + 1));
-            assertThat(sets.get(key, READS).siblings())
-                    .extracting(Sibling::value)
-                    .containsExactly(key);
+            assertThat(latest.get(key).value()).isEqualTo(key);
+            assertThat(linearizable.get(key).value()).isEqualTo(key);
+            assertThat(counters.get(key).value()).as(key).isEqualTo(String.valueOf(number + 1));
+            assertThat(sets.get(key).siblings()).extracting(Sibling::value).containsExactly(key);
         }
     }
 
