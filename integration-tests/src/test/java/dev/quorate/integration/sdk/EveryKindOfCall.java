@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The step {@code calls}: it writes a new key in each type of bucket, and reads it back. */
+/**
+ * The step {@code calls}: it writes a new key in each type of bucket, and reads it back. After an unknown outcome it begins that type again with another key,
+ * so each must succeed in the end. Only virtual time can tell how many such outcomes a fault causes: see {@code FailedRequestsTest}.
+ */
 final class EveryKindOfCall {
     /** Performs a step. */
     interface Steps {
@@ -16,6 +19,8 @@ final class EveryKindOfCall {
 
     /** Each step relies on those before it. */
     private record Kind(String bucket, String steps) {}
+
+    private static final String UNKNOWN = "unknown";
 
     /** The linearizable calls are first: they suffer most from a node that has not noticed its fault yet. */
     private static final List<Kind> KINDS = List.of(
@@ -43,7 +48,6 @@ final class EveryKindOfCall {
 
     private final Steps steps;
     private final JsonArray wrong = new JsonArray();
-    private int unknown;
 
     EveryKindOfCall(Steps steps) {
         this.steps = steps;
@@ -52,31 +56,32 @@ final class EveryKindOfCall {
     /** @param keys gives the key for a bucket */
     void make(UnaryOperator<String> keys) throws IOException {
         for (Kind kind : KINDS) {
-            make(kind, keys.apply(kind.bucket));
+            JsonObject last = Repeats.until(result -> !result.has(UNKNOWN), () -> make(kind, keys.apply(kind.bucket)));
+            last.asMap().values().forEach(wrong::add);
         }
     }
 
-    private void make(Kind kind, String key) throws IOException {
+    /** Empty if all results are right. Otherwise it describes the first other one, as {@link #UNKNOWN} or as wrong. */
+    private JsonObject make(Kind kind, String key) throws IOException {
+        JsonObject verdict = new JsonObject();
         for (Line line : kind.steps.lines().map(Line::new).toList()) {
             JsonObject fields = line.fields();
             fields.addProperty("bucket", kind.bucket);
             fields.addProperty("key", key);
             fields.addProperty("codec", "text");
             JsonObject result = steps.ask(line.op(), fields);
-            if (Line.hasUnknownOutcome(result)) {
-                unknown++;
-                return;
-            }
             if (!line.accepts(result)) {
-                wrong.add(kind.bucket + " " + key + ": " + line.text() + " gave " + result);
-                return;
+                String text = kind.bucket + " " + key + ": " + line.text() + " gave " + result;
+                System.out.println(text);
+                verdict.addProperty(Line.hasUnknownOutcome(result) ? UNKNOWN : "wrong", text);
+                break;
             }
         }
+        return verdict;
     }
 
     JsonObject result() {
         JsonObject result = new JsonObject();
-        result.addProperty("unknown", unknown);
         result.add("wrong", wrong);
         return result;
     }

@@ -102,7 +102,8 @@ final class SharedCarts {
     private static JsonObject ask(SdkDriver driver, String op, String fields) {
         String step = "{op: " + op + ", client: carts, bucket: merged, timeout: 30000, " + fields + "}";
         try {
-            return driver.perform(JsonParser.parseString(step).getAsJsonObject());
+            return Repeats.whileStarved(
+                    () -> driver.perform(JsonParser.parseString(step).getAsJsonObject()));
         } catch (IOException ended) {
             throw new UncheckedIOException(ended);
         }

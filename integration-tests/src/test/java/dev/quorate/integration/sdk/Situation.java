@@ -3,6 +3,7 @@ package dev.quorate.integration.sdk;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,17 @@ record Situation(String name, List<Line> lines) {
             return result.has("error")
                     && result.has("unknown")
                     && result.get("unknown").getAsBoolean();
+        }
+
+        /** Whether a busy machine explains the result, and the call can be made again: a single call has written nothing, or it is one of many plain ones. */
+        static boolean isStarved(JsonObject result) {
+            if (result.has("errors")) {
+                return result.getAsJsonObject("errors").asMap().values().stream()
+                        .allMatch(reason -> Starvation.explainsReason(reason.getAsString()));
+            }
+            return result.has("error")
+                    && !hasUnknownOutcome(result)
+                    && Starvation.explainsReason(result.get("error").getAsString());
         }
 
         JsonObject fields() {

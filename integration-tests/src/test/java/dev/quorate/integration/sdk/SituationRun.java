@@ -1,19 +1,18 @@
 package dev.quorate.integration.sdk;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.sdk.Situation.Line;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -25,10 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** One SDK in one situation, with keys, clients and a relay of its own. */
@@ -39,7 +36,6 @@ final class SituationRun implements AutoCloseable {
     private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
     private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
     private static final Pattern KEY_AT = Pattern.compile("%KEY\\((\\w+),(\\d+)\\)");
-    private static final Duration BETWEEN_REPEATS = Duration.ofMillis(50);
 
     /** A busy machine must not look like a fault, so calls get the longest timeout that SDKs allow. Steps about time name their own. */
     private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 30000}";
@@ -50,6 +46,7 @@ final class SituationRun implements AutoCloseable {
     private final Relay relay = new Relay();
     private final Map<String, String> placeholders;
     private final Set<String> clients = new HashSet<>();
+    private final Set<String> clientsOfTheRelay = new HashSet<>();
     private final Set<String> scanned = new HashSet<>();
     private final JsonObject copy = new JsonObject();
     private JsonObject used = new JsonObject();
@@ -94,22 +91,7 @@ final class SituationRun implements AutoCloseable {
     }
 
     private JsonObject lastResultOf(Line line) throws IOException {
-        if (!line.fields().has("eventually")) {
-            return resultOf(line);
-        }
-        AtomicReference<JsonObject> last = new AtomicReference<>();
-        try {
-            await().pollInSameThread()
-                    .dontCatchUncaughtExceptions()
-                    .pollInterval(BETWEEN_REPEATS)
-                    .until(() -> {
-                        last.set(resultOf(line));
-                        return line.accepts(last.get());
-                    });
-        } catch (ConditionTimeoutException never) {
-            // The caller reports the last result.
-        }
-        return last.get();
+        return line.fields().has("eventually") ? Repeats.until(line::accepts, () -> resultOf(line)) : resultOf(line);
     }
 
     private String filledIn(String text) {
@@ -208,24 +190,38 @@ final class SituationRun implements AutoCloseable {
         return new JsonObject();
     }
 
-    /** Lets the clients race for one new key after the other. A key must end with the value of its one winner, or with none if all were refused. */
+    /**
+     * Lets the clients race for one new key after the other. A key must end with the value of its one winner, or with none if all were refused. A round in
+     * which a starved node has failed a call must not have two winners either. Another round takes its place, for at most as many again.
+     */
     private JsonObject race(JsonObject fields) throws IOException {
         JsonArray wrong = new JsonArray();
         int won = 0;
-        for (int round = 0; round < fields.get("rounds").getAsInt(); round++) {
+        int rounds = fields.get("rounds").getAsInt();
+        int starved = 0;
+        for (int round = 0; round < rounds + starved; round++) {
             JsonObject key = new JsonObject();
             key.addProperty("key", filledIn("$race" + round));
             fields.add("key", key.get("key"));
             JsonArray outcomes = ask("race", fields).getAsJsonArray("outcomes");
             JsonArray winners = new JsonArray();
+            List<String> failures = new ArrayList<>();
             for (int racer = 0; racer < outcomes.size(); racer++) {
                 String outcome = outcomes.get(racer).getAsString();
                 if (outcome.equals("OK")) {
                     winners.add(fields.getAsJsonArray("clients").get(racer));
                 } else if (!outcome.equals("PRECONDITION_FAILED")) {
-                    wrong.add(outcome);
+                    failures.add(outcome);
                 }
             }
+            if (!failures.isEmpty()
+                    && failures.stream().allMatch(SituationRun::mayFailARace)
+                    && winners.size() <= 1
+                    && starved < rounds) {
+                starved++;
+                continue;
+            }
+            failures.forEach(wrong::add);
             JsonArray siblings = ask("read", key).getAsJsonArray("siblings");
             if (winners.size() > 1 || !winners.equals(siblings)) {
                 wrong.add(outcomes + " left " + siblings);
@@ -238,6 +234,11 @@ final class SituationRun implements AutoCloseable {
         return result;
     }
 
+    /** An SDK repeats a linearizable write that has waited for half a second. If the rival has won meanwhile, the owners cannot tell what became of it. */
+    private static boolean mayFailARace(String reason) {
+        return Starvation.explainsReason(reason) || reason.equals("OUTCOME_UNKNOWN");
+    }
+
     private JsonObject ask(String op, JsonObject fields) throws IOException {
         JsonObject step = JsonParser.parseString(filledIn(DEFAULTS)).getAsJsonObject();
         used.asMap().forEach(step::add);
@@ -246,12 +247,20 @@ final class SituationRun implements AutoCloseable {
         String client = step.get("client").getAsString();
         if (op.equals("connect")) {
             clients.add(client);
+            if (fields.has("watched") || balancer != null) {
+                clientsOfTheRelay.add(client);
+            }
             step.add("seeds", fields.has("seeds") ? fields.get("seeds") : seeds(fields));
         } else if (!clients.contains(client)) {
             ask("connect", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
         }
         expand(step);
-        JsonObject result = inTurnIfLarge(client.equals("java") ? java : driver, step);
+        SdkDriver performer = client.equals("java") ? java : driver;
+        // The relay hides a starved node by itself, and its own refusals must show. Of several calls, some may have
+        // succeeded.
+        boolean once = clientsOfTheRelay.contains(client) || step.has("times") || step.has("apart");
+        JsonObject result =
+                once ? inTurnIfLarge(performer, step) : Repeats.whileStarved(() -> inTurnIfLarge(performer, step));
         if (fields.has("distinct") && result.has("siblings")) {
             JsonArray distinct = new JsonArray();
             result.getAsJsonArray("siblings").asList().stream().distinct().forEach(distinct::add);

@@ -1,0 +1,48 @@
+package dev.quorate.integration.sdk;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import dev.quorate.integration.sdk.Situation.Line;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Repeats a step of a driver, for at most {@link Patience#LIMIT}. The caller gets the last result in any case, and judges it. */
+final class Repeats {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    interface Step {
+        JsonObject perform() throws IOException;
+    }
+
+    private Repeats() {}
+
+    /** An SDK gives up after five refusals, which take half a second, and a busy machine can stall a node for longer. */
+    static JsonObject whileStarved(Step step) throws IOException {
+        return until(result -> !Line.isStarved(result), step);
+    }
+
+    static JsonObject until(Predicate<JsonObject> isFinal, Step step) throws IOException {
+        AtomicReference<JsonObject> last = new AtomicReference<>(step.perform());
+        if (isFinal.test(last.get())) {
+            return last.get();
+        }
+        try {
+            await().pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(PAUSE)
+                    .pollInterval(PAUSE)
+                    .until(() -> {
+                        last.set(step.perform());
+                        return isFinal.test(last.get());
+                    });
+        } catch (ConditionTimeoutException never) {
+            // The caller reports the last result.
+        }
+        return last.get();
+    }
+}
