@@ -48,7 +48,7 @@ final class DevFaultsIT {
                         () -> assertThat(project.kvctl("cluster status -o json").exitCode())
                                 .isEqualTo(5));
         project.succeeds("get hello --r 2");
-        assertThat(project.kvctl("get hello --r 3").exitCode()).isEqualTo(5);
+        assertThat(project.kvctl("get hello --r 3 --timeout 30s").exitCode()).isEqualTo(5);
 
         project.succeeds("dev heal");
         await("all three answer").until(() -> project.kvctl("get hello --r 3").exitCode() == 0);

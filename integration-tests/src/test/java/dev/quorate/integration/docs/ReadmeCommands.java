@@ -2,6 +2,7 @@ package dev.quorate.integration.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.ThisRelease;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -85,7 +86,8 @@ public record ReadmeCommands(List<Step> steps) {
                     .matcher(steps.get(i).command())
                     .replaceAll("$0 --wait " + Patience.LIMIT.toSeconds() + "s")
                     .replace("./kvctl", kvctl);
-            script.append("code=0; { %s\n} >%d.out 2>&1 || code=$?; echo $code >%d.code\n".formatted(command, i, i));
+            script.append(PassingFailures.outlastInShell(command, i + ".out"));
+            script.append("echo $code >%d.code\n".formatted(i));
         }
         return script.toString();
     }

@@ -8,6 +8,7 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.docs.ReadmeCommands;
 import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ThisRelease;
@@ -52,10 +53,10 @@ final class PackageIT {
         return Programs.run(List.of(command), environment, folder, Patience.LIMIT);
     }
 
-    private String kvctl(String... arguments) throws IOException, InterruptedException {
+    private String kvctl(String... arguments) {
         List<String> command = new ArrayList<>(List.of("bin/kvctl"));
         command.addAll(List.of(arguments));
-        Ended ended = run(command.toArray(String[]::new));
+        Ended ended = PassingFailures.outlast(command, () -> run(command.toArray(String[]::new)));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended.out();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import dev.quorate.integration.process.Orphans;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
@@ -146,8 +147,8 @@ final class Pods implements AutoCloseable {
     }
 
     /** As {@code kubectl exec}; returns the output. */
-    String exec(String name, String... command) throws IOException, InterruptedException {
-        Ended ended = run(inside(name, command));
+    String exec(String name, String... command) {
+        Ended ended = PassingFailures.outlast(List.of(command), () -> run(inside(name, command)));
         assertThat(ended.exitCode()).as(() -> ended + logs()).isZero();
         return ended.out();
     }

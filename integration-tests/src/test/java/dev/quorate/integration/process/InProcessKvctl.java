@@ -15,7 +15,15 @@ import java.util.Map;
 public final class InProcessKvctl {
     private InProcessKvctl() {}
 
+    /** Outlasts {@link PassingFailures}. */
     public static Ended run(Path folder, Map<String, String> environment, String... arguments) {
+        List<String> words = List.of(arguments);
+        return PassingFailures.applyTo(words)
+                ? PassingFailures.outlast(words, () -> runOnce(folder, environment, arguments))
+                : runOnce(folder, environment, arguments);
+    }
+
+    private static Ended runOnce(Path folder, Map<String, String> environment, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
