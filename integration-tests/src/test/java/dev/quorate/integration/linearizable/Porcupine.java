@@ -21,10 +21,11 @@ public final class Porcupine implements AutoCloseable {
     /** Skips the test without Go. */
     public static void build(Path folder, String options) throws IOException, InterruptedException {
         assumeTrue(Programs.run(List.of("sh", "-c", "command -v go"), Map.of()).exitCode() == 0, "go is missing");
-        Sdk.succeed("""
+        String script = """
                 cp '%s'/*.exe "$PROTOC"; chmod +x "$PROTOC"
                 cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build %s
-                """.formatted(System.getProperty("protoc"), options), folder, folder);
+                """.formatted(System.getProperty("protoc"), options);
+        Sdk.succeed(Sdk.atLowPriority(script), folder, folder);
     }
 
     /** @param folder that of {@link #build} */

@@ -58,8 +58,7 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, String t
     private Ended inPython(Path python, Path work) throws IOException, InterruptedException {
         Path copy = sdk.copyTo(work);
         Files.writeString(copy.resolve(file), plantedIn(copy));
-        return Sdk.run(
-                "PYTHONDONTWRITEBYTECODE= PYTHONPATH=src:tests '" + python + "' -m unittest " + test, work, copy);
+        return run("PYTHONDONTWRITEBYTECODE= PYTHONPATH=src:tests '" + python + "' -m unittest " + test, work, copy);
     }
 
     /** With an overlay the paths stay the same, so Go's cache has the mutant from the last run unless the SDK has changed. */
@@ -67,7 +66,7 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, String t
         Path planted = Files.writeString(work.resolve(file), plantedIn(sources));
         String overlay = new Gson().toJson(Map.of("Replace", Map.of(file, planted.toString())));
         Path overlayFile = Files.writeString(work.resolve("overlay.json"), overlay);
-        return Sdk.run(GO_TEST + " -overlay '" + overlayFile + "' -run '^" + test + "$' .", work, sources);
+        return run(GO_TEST + " -overlay '" + overlayFile + "' -run '^" + test + "$' .", work, sources);
     }
 
     private Ended inTypeScript(Path built, Path work) throws IOException, InterruptedException {
@@ -75,11 +74,15 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, String t
         Sdk.succeed("cp -R '%1$s/dist' .; ln -s '%1$s/node_modules' .".formatted(built), work, copy);
         Files.writeString(copy.resolve(file), plantedIn(copy));
         String[] fileAndName = test.split(": ", 2);
-        return Sdk.run(
+        return run(
                 "node --test-reporter=tap --test-name-pattern='^%s$' dist/test/%s.test.js"
                         .formatted(fileAndName[1], fileAndName[0]),
                 work,
                 copy);
+    }
+
+    private static Ended run(String script, Path work, Path folder) throws IOException, InterruptedException {
+        return Sdk.run(Sdk.atLowPriority(script), work, folder);
     }
 
     @Override
