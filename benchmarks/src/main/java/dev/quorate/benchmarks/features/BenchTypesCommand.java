@@ -209,14 +209,14 @@ public final class BenchTypesCommand extends OwnNodesCommand {
                 "|Bucket|Reads|Op/s|To siblings|To etcd|Nodes' CPU, us/op|Failed|\n|---|---|---|---|---|---|---|\n");
         for (TypeCase one : cases) {
             text.append(format(
-                    "|%s|%d %%|%.0f|%s|%s|%.1f|%d|\n",
+                    "|%s|%d %%|%.0f|%s|%s|%.1f|%s|\n",
                     one.name(),
                     one.mix().getPercent(),
                     Spread.median(one.rounds(), Measurement::throughput),
                     ratio(one, TypeName.siblings.name()),
                     ratio(one, etcd),
                     Spread.median(one.rounds(), Measurement::serverCpuMicros),
-                    one.failed()));
+                    TypeCase.failuresOf(List.of(one))));
         }
         return report(json, text.toString());
     }

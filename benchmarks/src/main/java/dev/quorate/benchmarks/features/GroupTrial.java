@@ -105,10 +105,7 @@ final class GroupTrial implements AutoCloseable {
                         Spread.median(side.rounds(), Measurement::throughput),
                         Spread.median(side.rounds(), Measurement::serverCpuMicros)));
             }
-            text.append(format(
-                    "|%s|%d|\n",
-                    ratio(pair).text(),
-                    pair.stream().mapToLong(TypeCase::failed).sum()));
+            text.append(format("|%s|%s|\n", ratio(pair).text(), TypeCase.failuresOf(pair)));
         }
         return text.toString();
     }

@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks.features;
 
 import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.load.Failures;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.ServerProcesses;
@@ -8,6 +9,7 @@ import dev.quorate.benchmarks.load.Target;
 import dev.quorate.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** One load on one bucket or on etcd, with its rounds. */
 record TypeCase(String name, Target target, ServerProcesses servers, Mix mix, long keys, List<Measurement> rounds) {
@@ -15,8 +17,11 @@ record TypeCase(String name, Target target, ServerProcesses servers, Mix mix, lo
         this(name, target, servers, mix, keys, new ArrayList<>());
     }
 
-    long failed() {
-        return rounds.stream().mapToLong(Measurement::failed).sum();
+    /** The failed operations of these cases by reason, or 0. */
+    static String failuresOf(List<TypeCase> cases) {
+        Map<String, Long> failures =
+                Failures.sum(cases.stream().flatMap(one -> one.rounds.stream()).map(Measurement::failures));
+        return failures.isEmpty() ? "0" : failures.toString();
     }
 
     JsonObject json() {

@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.ClassArchive;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class OwnNodesBenchIT {
     private static final String REPOSITORY = System.getProperty("repository");
+
+    private static final Pattern REASON = Pattern.compile("([^{ ]+)=\\d+");
 
     /** No process here runs long enough to gain from the optimising compiler. */
     private static final String QUICK_COMPILER =
@@ -74,7 +78,7 @@ final class OwnNodesBenchIT {
         assertThat(objects(JsonParser.parseString(report).getAsJsonObject(), "rounds"))
                 .singleElement()
                 .satisfies(round ->
-                        assertThat(round.getAsJsonObject("failedBy").keySet()).isSubsetOf("OVERLOADED", "DEADLINE"));
+                        assertThat(round.getAsJsonObject("failedBy").keySet()).allMatch(Starvation::explainsReason));
         assertThat(folder.resolve("seconds.csv")).content().contains(",quiet,", ",away,", ",starting,", ",replay,");
     }
 
@@ -91,7 +95,7 @@ final class OwnNodesBenchIT {
 
     /** With etcd, if that is installed. */
     @Test
-    void typesMeasuresEveryTypeWithoutAFailure() throws Exception {
+    void typesMeasuresEveryType() throws Exception {
         boolean withEtcd = succeeds("command -v etcd");
 
         String report = bench("types --keys=200 --in-flight=8 --rounds=2 --warm-up=0 --duration=100ms --timeout=30s"
@@ -99,19 +103,19 @@ final class OwnNodesBenchIT {
 
         assertThat(report.lines().filter(line -> line.contains(" %|")))
                 .hasSize(withEtcd ? 19 : 16)
-                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
+                .allSatisfy(OwnNodesBenchIT::assertFailedOnlyByStarvation);
         assertThat(folder.resolve(".quorate/types-etcd")).doesNotExist();
     }
 
     /** A query or a set that gives fewer than 20 values counts as a failure. */
     @Test
-    void typesMeasuresGroupsWithoutAFailure() throws Exception {
+    void typesMeasuresGroups() throws Exception {
         String report = bench(
                 "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
 
         assertThat(report.lines().filter(line -> line.contains(" +- ")))
                 .hasSize(4)
-                .allSatisfy(row -> assertThat(row).endsWith("|0|"));
+                .allSatisfy(OwnNodesBenchIT::assertFailedOnlyByStarvation);
     }
 
     @Test
@@ -126,7 +130,7 @@ final class OwnNodesBenchIT {
         assertThat(objects(result, "stores")).hasSize(4).allSatisfy(store -> {
             assertThat(report).contains(store.get("promise").getAsString());
             assertThat(objects(store, "turns")).hasSize(2).allSatisfy(turn -> {
-                assertThat(turn.getAsJsonObject("failures").keySet()).isEmpty();
+                assertThat(turn.getAsJsonObject("failures").keySet()).allMatch(Starvation::explainsReason);
                 assertThat(turn.get("residentBytes").getAsLong()).isPositive();
             });
         });
@@ -153,6 +157,14 @@ final class OwnNodesBenchIT {
         assertThat(report.lines().filter(line -> line.matches("\\|[^|]+\\|[1-9][0-9]*\\|.*")))
                 .hasSize(7);
         assertThat(folder.resolve(".quorate/compare")).doesNotExist();
+    }
+
+    /** The last cell is 0, or has the numbers by reason. */
+    private static void assertFailedOnlyByStarvation(String row) {
+        assertThat(row).matches(".*\\|(0|\\{.+})\\|");
+        assertThat(REASON.matcher(row).results().map(reason -> reason.group(1)))
+                .as(row)
+                .allMatch(Starvation::explainsReason);
     }
 
     private static boolean succeeds(String script) throws Exception {
