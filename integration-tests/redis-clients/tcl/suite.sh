@@ -23,7 +23,7 @@ check() {
     # compute their expected result with it.
     sed -e '/^    foreach {type contents} "/,/^    }/d' -e '/^    test {HVALS /,/^    }/d' \
         "$installed/tests/unit/type/hash.tcl" >tests/unit/type/hash.tcl
-    # The harness sends DEBUG LOG before each test and ignores the refusal, but RedisClientsIT allows no refusals.
+    # The harness sends DEBUG LOG before each test and ignores the refusal, but RedisLibrariesIT allows no refusals.
     sed '/debug log "### Starting test/d' "$installed/tests/support/test.tcl" >tests/support/test.tcl
     sed -E '/^(#|$)/d' "$suite/skipped.txt" >skipped
     TERM=dumb tclsh tests/test_helper.tcl --host 127.0.0.1 --port "$REDIS_PORT" --singledb --ignore-encoding --ignore-digest --durable \

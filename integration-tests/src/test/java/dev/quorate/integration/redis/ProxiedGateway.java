@@ -32,6 +32,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * as {@code localhost}. This process resolves that name to a loopback address of its own, at which a proxy has the nodes' ports.
  */
 final class ProxiedGateway implements AutoCloseable {
+    /** No command may time out because the machine is busy. */
+    static final Duration LONG_DEADLINE = Duration.ofSeconds(30);
+
     private static final Direction TO_NODES = new Direction(0, 1);
 
     private final int port = FreePorts.next();

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -30,12 +29,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real Redis clients use three nodes with TLS through two gateways: outside libraries, the Django example, and Porcupine's clients. The tests share the
- * cluster, so those with faults come last. {@code -Dredis.full=true} runs all libraries and their tests of short expiries, and causes Porcupine's faults ten times.
+ * The Django example and Porcupine's clients use three nodes with TLS through two gateways, while nodes and gateways fail. The tests share the cluster.
+ * {@code -Dredis.full=true} causes Porcupine's faults ten times.
  */
 @ExtendWith(NodeLogs.class)
 @EnabledOnOs(OS.LINUX)
@@ -43,8 +40,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 70, unit = TimeUnit.MINUTES)
 final class RedisClientsIT {
     private static final boolean FULL = Boolean.getBoolean("redis.full");
-    /** No command may fail because the machine is busy. */
-    private static final Duration LONG_DEADLINE = Duration.ofSeconds(30);
 
     @TempDir
     private static Path folder;
@@ -58,12 +53,7 @@ final class RedisClientsIT {
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void start() throws IOException {
-        ClusterPlan plan = ClusterPlan.of(3, 54)
-                .withPeersProxied()
-                .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
-                .withStorage(
-                        Path.of("data"),
-                        "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, logQueue: 4MiB, reserve: 16MiB, reservePercent: 0}");
+        ClusterPlan plan = ClusterPlan.of(3, 54).withPeersProxied();
         cluster = Cluster.prepare(folder.resolve("cluster"), plan);
         ProxiedGateway.publishAsLocalhost(cluster);
         cluster.start();
@@ -71,7 +61,7 @@ final class RedisClientsIT {
         cluster.administer("bucket", "create", "cache", "--type", "linearizable");
         independent = add("127.0.0.2", "--bucket=web", "--bucket=cache", "--independent-keys");
         single = add("127.0.0.3", "--bucket=web");
-        restartGateways(LONG_DEADLINE);
+        restartGateways(ProxiedGateway.LONG_DEADLINE);
     }
 
     private static ProxiedGateway add(String host, String... options) throws IOException {
@@ -105,25 +95,7 @@ final class RedisClientsIT {
         }
     }
 
-    static List<RedisLibrary> libraries() {
-        return FULL ? List.of(RedisLibrary.values()) : RedisLibrary.usual();
-    }
-
     @Order(1)
-    @ParameterizedTest
-    @MethodSource("libraries")
-    void aLibraryWorksWithTheGatewayThatTheManualNames(RedisLibrary library) throws Exception {
-        ProxiedGateway gateway = library.keys == RedisLibrary.Keys.INDEPENDENT ? independent : single;
-        Map<String, Long> before = gateway.metrics().refusals();
-
-        System.out.println(library.passAgainst(gateway.url()));
-
-        assertThat(gateway.metrics().refusals())
-                .as("refusals that the library has swallowed")
-                .isEqualTo(before);
-    }
-
-    @Order(2)
     @Test
     void inTheDjangoExampleNoUserIsLoggedOutAndNoLogoutIsUndone() throws Exception {
         try (WaitingRoom room =
@@ -155,7 +127,7 @@ final class RedisClientsIT {
     }
 
     /** The control for the next test: a key has two values if the gateways give it different buckets. */
-    @Order(3)
+    @Order(2)
     @Test
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
         buildChecker();
@@ -184,7 +156,7 @@ final class RedisClientsIT {
         }
     }
 
-    @Order(4)
+    @Order(3)
     @Test
     void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
         buildChecker();

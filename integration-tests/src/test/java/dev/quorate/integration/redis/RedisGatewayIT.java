@@ -87,7 +87,7 @@ final class RedisGatewayIT {
 
     @Test
     void gatewaysGiveExactAnswersOrTheDocumentedErrors() throws Exception {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED));
+        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).inThisJvm());
         cluster.administer("bucket", "create", "web", "--type", "linearizable", "--ttl", "1h");
         cluster.administer("bucket", "create", "prices", "--type", "linearizable");
         Files.writeString(folder.resolve("token"), succeeds("user add shop --write web --read prices --read default"));
@@ -212,6 +212,8 @@ final class RedisGatewayIT {
                 awaitMore(counts, clients);
                 assertThat(node.stop()).isZero();
                 awaitMore(counts, clients);
+                // A later step pauses it.
+                node.moveIntoAProcess();
                 node.start();
                 cluster.awaitReady();
             }
