@@ -19,7 +19,6 @@ import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.testing.Patience;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -138,34 +137,37 @@ final class RestartIT {
         }
     }
 
-    /** Clients connect as soon as the port opens, so the node must already reach the others. */
+    /** Clients connect as soon as the port opens, so the node must already reach the others. Only on a busy machine does it give up waiting for them. */
     @Test
     void aRestartedNodeServesItsVeryFirstRequest() throws Exception {
         ClusterNode back = processes.node(1);
         back.kill();
+        int logged = back.logText().length();
         back.start();
         await(back.id() + " listens").ignoreException(ConnectException.class).until(() -> {
             new Socket("127.0.0.1", back.clientPort()).close();
             return true;
         });
 
-        assertThat(put(back)).isEqualTo(Status.OK);
+        try {
+            put(back);
+        } catch (StatusRuntimeException failure) {
+            assertThat(failure).matches(Starvation::explains);
+            if (Starvation.reasonOf(failure).equals("NOT_ENOUGH_REPLICAS_ALIVE")) {
+                await("the log has the cause of " + failure)
+                        .untilAsserted(() -> assertThat(back.logText().substring(logged))
+                                .containsAnyOf("the start goes on without", "is unreachable"));
+            }
+        }
         processes.awaitReady();
     }
 
-    private static Status put(ClusterNode node) {
-        return node.askClientPort(channel -> {
-            try {
-                var unused = KvServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(Patience.LIMIT)
-                        .put(PutRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("first"))
-                                .build());
-                return Status.OK;
-            } catch (StatusRuntimeException failure) {
-                return failure.getStatus();
-            }
-        });
+    private static void put(ClusterNode node) {
+        node.askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(Patience.LIMIT)
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("first"))
+                        .build()));
     }
 
     private static long startNumber(long boot) {

@@ -395,7 +395,13 @@ public final class NodeProcess implements AutoCloseable {
         });
         // Without a connection to its peers the node could neither ask for the changes that it missed, nor reach a
         // quorum.
-        awaitZero(index -> index == 0 ? network.untriedPeers() : 0, PEERS_LIMIT);
+        int untried = awaitZero(index -> index == 0 ? network.untriedPeers() : 0, PEERS_LIMIT);
+        if (untried > 0) {
+            LOG.info(
+                    "the start goes on without {} peers, which have not answered within {} s",
+                    untried,
+                    PEERS_LIMIT.toSeconds());
+        }
         requireWelcome(cluster);
         await("ask its peers about its last run", core::checkForOldCopy);
         warmUp.run(servers.size(), monitoring::reasonToServe);
