@@ -6,7 +6,7 @@ from unittest.mock import patch
 import flask
 import quorate
 
-TIMEOUT_SECONDS = 20  # The test takes every error for a failure, also on a busy machine.
+TIMEOUT_SECONDS = 20  # A busy machine needs more than the default.
 
 
 def note_repetition(event: quorate.CallEvent) -> None:

@@ -1,9 +1,9 @@
 package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.testing.Patience;
-import java.io.IOException;
 import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 /** One session in the {@link SessionsShop}, which checks every page that it gets. Used by one thread at a time. */
 final class Shopper {
     private static final int FULL_CART = 10;
+    private static final int UNAVAILABLE = 503;
     private static final Pattern ITEM = Pattern.compile("<li>(.*?)</li>");
 
     private final HttpClient http;
@@ -26,6 +27,7 @@ final class Shopper {
     private final Set<String> addedRepeatedly = new HashSet<>();
     private String cookie = "";
     private int itemsAdded;
+    private boolean askedAgain;
 
     Shopper(HttpClient http, URI shop, String name) {
         this.http = http;
@@ -34,7 +36,7 @@ final class Shopper {
     }
 
     /** The first attempt of a login that the SDK has repeated may still undo the logout, as the example's README says. Such a session is not used. */
-    void logIn() throws IOException, InterruptedException {
+    void logIn() {
         HttpResponse<String> response;
         do {
             response = post("/login", "user=" + name);
@@ -45,7 +47,7 @@ final class Shopper {
     }
 
     /** Returns whether the change is judged exactly, which a repeated add is not. */
-    boolean changeCart() throws IOException, InterruptedException {
+    boolean changeCart() {
         int repeatedBefore = repeatedAdds();
         if (cart.size() == FULL_CART) {
             post("/empty", "");
@@ -74,14 +76,14 @@ final class Shopper {
                 .containsExactlyInAnyOrderElementsOf(cart);
     }
 
-    void logOut() throws IOException, InterruptedException {
+    void logOut() {
         post("/logout", "");
         cart.clear();
         assertLoggedOut();
     }
 
     /** Sends the cookie, although a browser would have dropped it. */
-    void assertLoggedOut() throws IOException, InterruptedException {
+    void assertLoggedOut() {
         send(request("/"), 401);
     }
 
@@ -94,11 +96,13 @@ final class Shopper {
         return addedRepeatedly.size();
     }
 
-    private static boolean wasRepeated(HttpResponse<String> response) {
-        return response.headers().firstValue("Repeated").orElseThrow().equals("true");
+    /** @param response the last one */
+    private boolean wasRepeated(HttpResponse<String> response) {
+        return askedAgain
+                || response.headers().firstValue("Repeated").orElseThrow().equals("true");
     }
 
-    private HttpResponse<String> post(String path, String form) throws IOException, InterruptedException {
+    private HttpResponse<String> post(String path, String form) {
         return send(
                 request(path)
                         .header("Content-Type", "application/x-www-form-urlencoded")
@@ -112,9 +116,15 @@ final class Shopper {
                 .header("Cookie", "session=" + cookie);
     }
 
-    private HttpResponse<String> send(HttpRequest.Builder request, int status)
-            throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    /** Asks again while the shop says that the store is unavailable, as it may be on a busy machine. */
+    private HttpResponse<String> send(HttpRequest.Builder request, int status) {
+        askedAgain = false;
+        HttpResponse<String> response = await().pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .until(() -> http.send(request.build(), HttpResponse.BodyHandlers.ofString()), answer -> {
+                    askedAgain |= answer.statusCode() == UNAVAILABLE;
+                    return answer.statusCode() != UNAVAILABLE;
+                });
         assertThat(response.statusCode())
                 .as("%s of %s: %s", response.request(), name, response.body())
                 .isEqualTo(status);

@@ -2,7 +2,6 @@ package dev.quorate.integration.examples;
 
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -46,7 +45,7 @@ final class Shoppers implements AutoCloseable {
                 })));
     }
 
-    private void visit(URI shop, int user) throws IOException, InterruptedException {
+    private void visit(URI shop, int user) {
         Shopper shopper = new Shopper(http, shop, "user" + user);
         shopper.logIn();
         boolean stays = user % 2 == 0;

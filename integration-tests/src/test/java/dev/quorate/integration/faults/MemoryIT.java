@@ -15,6 +15,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,7 +77,9 @@ final class MemoryIT {
             for (int i = 0; i < SIBLINGS; i++) {
                 put(kv, LARGE, SIBLING_BYTES, context);
             }
-            assertThat(kv.withDeadlineAfter(Patience.LIMIT).get(LARGE).getSiblingsCount())
+            assertThat(Starvation.outlast(
+                                    () -> kv.withDeadlineAfter(Patience.LIMIT).get(LARGE))
+                            .getSiblingsCount())
                     .isEqualTo(SIBLINGS);
         } finally {
             channel.shutdownNow();
@@ -205,8 +209,13 @@ final class MemoryIT {
                 .build();
     }
 
+    /** A starved node may lack the time or its peers, but the other clients must never leave it without memory for this one. */
     private static GetResponse strictly(KvServiceGrpc.KvServiceBlockingStub kv) {
-        return kv.withDeadlineAfter(Patience.LIMIT).get(SMALL);
+        return await().pollInSameThread()
+                .ignoreExceptionsMatching(failure -> isRefusal(failure)
+                        ? failure.getMessage().contains("than the node has time for")
+                        : Starvation.explains(failure))
+                .until(() -> kv.withDeadlineAfter(Patience.LIMIT).get(SMALL), answer -> true);
     }
 
     private static ByteString put(
@@ -215,10 +224,12 @@ final class MemoryIT {
                 .setKey(key.getKey())
                 .setValue(ByteString.copyFrom(new byte[bytes]))
                 .setContext(context)
+                .setOptions(WriteOptions.newBuilder()
+                        .setRequestId(ByteString.copyFromUtf8(UUID.randomUUID().toString())))
                 .build();
-        // On a slow disk, the log refuses some writes for a moment.
-        return await().ignoreExceptionsMatching(MemoryIT::isRefusal)
-                .until(() -> kv.withDeadlineAfter(Patience.LIMIT).put(put).getContext(), written -> true);
+        // With the same id, a node applies the put once, also if it has timed out before.
+        return Starvation.outlast(() -> kv.withDeadlineAfter(Patience.LIMIT).put(put))
+                .getContext();
     }
 
     private static boolean isRefusal(Throwable thrown) {

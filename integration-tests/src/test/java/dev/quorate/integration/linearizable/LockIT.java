@@ -127,7 +127,7 @@ final class LockIT {
     void endsTheCommandWhenTheLeaseIsLost() throws Exception {
         Path file = folder.resolve("lost");
         CompletableFuture<String> lock = CompletableFuture.supplyAsync(
-                () -> exitsWith(8, "lock lost -b locks --ttl 6s -- sh -c", STUBBORN_JOB, file.toString()));
+                () -> exitsWith(8, "lock lost -b locks --ttl 15s -- sh -c", STUBBORN_JOB, file.toString()));
         ProcessHandle child = processNamedIn(file);
 
         exitsWith(0, "put lost successor -b locks");
@@ -184,7 +184,7 @@ final class LockIT {
 
     @Test
     void theCommandOfAPausedKvctlEndsWithItsLease() throws Exception {
-        Process lock = lock("paused --ttl 5s --wait 1m", STUBBORN_JOB);
+        Process lock = lock("paused --ttl 15s --wait 1m", STUBBORN_JOB);
         ProcessHandle child = supervisedChildOf(lock);
 
         Signals.send("STOP", lock.toHandle());

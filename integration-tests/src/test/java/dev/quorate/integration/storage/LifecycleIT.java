@@ -90,8 +90,9 @@ final class LifecycleIT {
         try (SteadyDeletes load = new SteadyDeletes(cluster, 200, Trial.IN_FLIGHT)) {
             await().until(() -> load.deleted() >= 100);
             cluster.node(1)
-                    .askAdmin(channel ->
-                            BucketServiceGrpc.newBlockingStub(channel).createBucket(create.build()));
+                    .askAdmin(channel -> BucketServiceGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(Patience.LIMIT)
+                            .createBucket(create.build()));
             long beganNanos = System.nanoTime();
             for (ClusterNode node : cluster.nodes()) {
                 await().ignoreExceptions()

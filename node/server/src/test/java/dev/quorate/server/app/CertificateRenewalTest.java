@@ -156,14 +156,18 @@ class CertificateRenewalTest {
         });
     }
 
-    /** Enough keys to reach all loops. */
+    /** Enough keys to reach all loops. A write may wait in vain for a starved peer, but it must never find that peer unreachable. */
     private void writeToBoth() {
         for (int i = 0; i < 20; i++) {
-            nodes.kv(2)
-                    .put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("k" + keys++))
-                            .setOptions(WriteOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
-                            .build());
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("k" + keys++))
+                    .setOptions(WriteOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
+                    .build();
+            awaitNodes()
+                    .pollInSameThread()
+                    .ignoreExceptionsMatching(
+                            failure -> Status.fromThrowable(failure).getCode() == Status.Code.RESOURCE_EXHAUSTED)
+                    .until(() -> nodes.kv(2).put(put).hasReport());
         }
     }
 }

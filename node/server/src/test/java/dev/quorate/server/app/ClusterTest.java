@@ -47,7 +47,7 @@ class ClusterTest {
                 assertThat(nodes.kv(node).get(get("k")).getSiblingsList()).isEmpty();
             }
 
-            PutResponse put = nodes.kv(1).put(put("k", "v1"));
+            PutResponse put = outlast(() -> nodes.kv(1).put(put("k", "v1")));
             assertThat(put.getReport().getAcknowledgements()).isGreaterThanOrEqualTo(2);
             for (int reader = 1; reader <= 3; reader++) {
                 assertThat(value(nodes.kv(reader).get(get("k")))).isEqualTo("v1");
@@ -67,12 +67,12 @@ class ClusterTest {
 
             // The orderly stop closes the stream, so the others know it before the next request.
             awaitNodes().until(() -> reachable(nodes, 1) == 2 && reachable(nodes, 2) == 2);
-            PutResponse without = nodes.kv(2)
+            PutResponse without = outlast(() -> nodes.kv(2)
                     .put(put("k", "v2").toBuilder()
                             .setContext(nodes.kv(1).get(get("k")).getContext())
-                            .build());
+                            .build()));
             assertThat(without.getReport().getNodesList()).containsExactlyInAnyOrder("n1", "n2");
-            assertThat(value(nodes.kv(1).get(get("k")))).isEqualTo("v2");
+            assertThat(value(outlast(() -> nodes.kv(1).get(get("k"))))).isEqualTo("v2");
             assertThat(member(nodes, 1, "n3").getUnreachableBecause()).isNotEmpty();
 
             nodes.startNode(3);
@@ -111,7 +111,7 @@ class ClusterTest {
                             && member(nodes, 1, "n3").getVerdict() == MemberVerdict.MEMBER_VERDICT_ALIVE);
             assertThat(Files.readString(identity)).contains("startNo 0000000004\n");
             awaitReachable(nodes, 1, 3);
-            assertThat(nodes.kv(3).put(put("k", "v")).getReport().getCoordinator())
+            assertThat(outlast(() -> nodes.kv(3).put(put("k", "v"))).getReport().getCoordinator())
                     .isEqualTo("n3");
         }
     }

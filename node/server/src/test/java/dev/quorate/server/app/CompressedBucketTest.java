@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,14 +46,14 @@ class CompressedBucketTest {
             for (int node = 1; node <= 3; node++) {
                 awaitValues(nodes, node);
             }
-            nodes.kv(1).put(put(FIRST));
+            outlast(() -> nodes.kv(1).put(put(FIRST)));
             for (int node = 1; node <= 3; node++) {
                 awaitValues(nodes, node, FIRST);
             }
-            List<Sibling> both = nodes.kv(2)
-                    .put(put(SECOND).toBuilder()
-                            .setOptions(WriteOptions.newBuilder().setReturnSiblings(true))
-                            .build())
+            List<Sibling> both = outlast(() -> nodes.kv(2)
+                            .put(put(SECOND).toBuilder()
+                                    .setOptions(WriteOptions.newBuilder().setReturnSiblings(true))
+                                    .build()))
                     .getSiblingsList();
             assertThat(texts(both)).containsExactlyInAnyOrder(FIRST, SECOND);
             InspectKeyResponse inspected = InspectServiceGrpc.newBlockingStub(nodes.admin(3))

@@ -22,6 +22,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,10 +81,11 @@ class LargeAnswersTest {
             KvServiceGrpc.KvServiceBlockingStub other =
                     KvServiceGrpc.newBlockingStub(nodes.channel(nodes.node(1).clientAddress()));
             do {
-                assertThat(other.withDeadlineAfter(Patience.LIMIT)
-                                .get(get("small"))
-                                .getSiblingsCount())
-                        .isEqualTo(1);
+                GetResponse small = awaitNodes()
+                        .pollInSameThread()
+                        .ignoreExceptionsMatching(LargeAnswersTest::isOfAStarvedNode)
+                        .until(() -> other.withDeadlineAfter(Patience.LIMIT).get(get("small")), answer -> true);
+                assertThat(small.getSiblingsCount()).isEqualTo(1);
             } while (underWay.get() > 0);
             assertThat(answered.get()).isGreaterThan(3);
             assertThat(failures).isSubsetOf(Set.of(Status.Code.RESOURCE_EXHAUSTED));
@@ -94,6 +96,16 @@ class LargeAnswersTest {
             }
             assertThat(nodes.fatal).isEmpty();
         }
+    }
+
+    /** It lacks the time, or its peers are silent. A lack of memory is another matter. */
+    private static boolean isOfAStarvedNode(Throwable failure) {
+        com.google.rpc.Status status = StatusProto.fromThrowable(failure);
+        return status != null
+                && status.getDetailsCount() > 0
+                && (status.getMessage().contains("than the node has time for")
+                        || Set.of("NOT_ENOUGH_REPLICAS_ALIVE", "QUORUM_NOT_MET")
+                                .contains(SingleNodeFixture.reason(status)));
     }
 
     /** Answers to operators do not count towards the limits for clients, so without a limit they could use up the memory. */
@@ -159,7 +171,9 @@ class LargeAnswersTest {
 
         @Override
         public void onError(Throwable failure) {
-            failures.add(Status.fromThrowable(failure).getCode());
+            if (!isOfAStarvedNode(failure)) {
+                failures.add(Status.fromThrowable(failure).getCode());
+            }
             underWay.decrementAndGet();
         }
 

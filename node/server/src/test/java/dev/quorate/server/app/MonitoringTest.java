@@ -152,7 +152,7 @@ class MonitoringTest {
     @Test
     @Order(5)
     void theMonitoringPortHasNoKeysAndRunsOnlyItsOwnScript() throws Exception {
-        nodes.kv(1).put(put(SECRET, SECRET).build());
+        outlast(() -> nodes.kv(1).put(put(SECRET, SECRET).build()));
         for (String path : List.of("/", "/load.json", "/metrics")) {
             HttpResponse<String> answer = http(path);
             assertThat(answer.statusCode()).isEqualTo(200);

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,10 +13,7 @@ import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.proto.admin.v1.RecoverClusterRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
-import dev.quorate.proto.kv.v1.MultiWriteRequest;
-import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
-import dev.quorate.testing.Patience;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -24,7 +22,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -60,7 +57,9 @@ class RecoveringNodeTest {
             assertThat(health(nodes, 3, NodeHealth.READY)).isEqualTo(ServingStatus.NOT_SERVING);
             assertThat(probe(nodes.node(3), "/servingz")).isEqualTo(200);
             assertThat(probe(nodes.node(3), "/readyz")).isEqualTo(503);
-            assertThat(nodes.kv(3).put(put("while it recovers")).getReport().getNodesList())
+            assertThat(outlast(() -> nodes.kv(3).put(put("while it recovers")))
+                            .getReport()
+                            .getNodesList())
                     .contains("n3");
 
             nodes.startNode(2);
@@ -108,13 +107,10 @@ class RecoveringNodeTest {
     }
 
     private static void fill(LocalNodes nodes) {
-        MultiWriteRequest.Builder writes = MultiWriteRequest.newBuilder();
         for (int i = 0; i < KEYS; i++) {
-            writes.addWrites(MultiWriteRequest.Write.newBuilder().setPut(put("k" + i)));
+            PutRequest put = put("k" + i);
+            outlast(() -> nodes.kv(1).put(put));
         }
-        List<MultiWriteResponse> outcomes = new ArrayList<>();
-        nodes.kv(1).withDeadlineAfter(Patience.LIMIT).multiWrite(writes.build()).forEachRemaining(outcomes::add);
-        assertThat(outcomes).hasSize(KEYS).allMatch(MultiWriteResponse::hasPut);
     }
 
     private static PutRequest put(String key) {

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
+import static dev.quorate.server.app.LocalNodes.outlast;
 import static dev.quorate.server.tls.TestCertificates.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,14 +62,14 @@ final class TlsChannels implements AutoCloseable {
 
     static void put(Channel client, String key) {
         ByteString bytes = ByteString.copyFromUtf8(key);
-        KvServiceGrpc.newBlockingStub(client)
-                .put(PutRequest.newBuilder().setKey(bytes).setValue(bytes).build());
+        outlast(() -> KvServiceGrpc.newBlockingStub(client)
+                .put(PutRequest.newBuilder().setKey(bytes).setValue(bytes).build()));
     }
 
     static void assertStored(Channel client, String key) {
         GetRequest get =
                 GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-        assertThat(KvServiceGrpc.newBlockingStub(client).get(get).getSiblingsList())
+        assertThat(outlast(() -> KvServiceGrpc.newBlockingStub(client).get(get)).getSiblingsList())
                 .isNotEmpty();
     }
 
