@@ -161,8 +161,9 @@ final class OwnNodesBenchIT {
 
     /** The last cell is 0, or has the numbers by reason. */
     private static void assertFailedOnlyByStarvation(String row) {
-        assertThat(row).matches(".*\\|(0|\\{.+})\\|");
-        assertThat(REASON.matcher(row).results().map(reason -> reason.group(1)))
+        String failed = row.substring(row.lastIndexOf('|', row.length() - 2));
+        assertThat(failed).as(row).matches("\\|(0|\\{.+})\\|");
+        assertThat(REASON.matcher(failed).results().map(reason -> reason.group(1)))
                 .as(row)
                 .allMatch(Starvation::explainsReason);
     }

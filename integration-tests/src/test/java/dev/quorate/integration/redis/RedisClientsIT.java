@@ -53,7 +53,12 @@ final class RedisClientsIT {
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void start() throws IOException {
-        ClusterPlan plan = ClusterPlan.of(3, 54).withPeersProxied();
+        ClusterPlan plan = ClusterPlan.of(3, 54)
+                .withPeersProxied()
+                .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
+                .withStorage(
+                        Path.of("data"),
+                        "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, logQueue: 4MiB, reserve: 16MiB, reservePercent: 0}");
         cluster = Cluster.prepare(folder.resolve("cluster"), plan);
         ProxiedGateway.publishAsLocalhost(cluster);
         cluster.start();
@@ -95,7 +100,7 @@ final class RedisClientsIT {
         }
     }
 
-    @Order(1)
+    @Order(2)
     @Test
     void inTheDjangoExampleNoUserIsLoggedOutAndNoLogoutIsUndone() throws Exception {
         try (WaitingRoom room =
@@ -126,8 +131,8 @@ final class RedisClientsIT {
         });
     }
 
-    /** The control for the next test: a key has two values if the gateways give it different buckets. */
-    @Order(2)
+    /** The control for the last test: a key has two values if the gateways give it different buckets. It comes first, and warms the processes up. */
+    @Order(1)
     @Test
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
         buildChecker();
