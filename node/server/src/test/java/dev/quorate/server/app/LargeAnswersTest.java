@@ -16,6 +16,7 @@ import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.server.TestSize;
 import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -71,6 +72,13 @@ class LargeAnswersTest {
                         .build();
                 awaitNodes().ignoreExceptions().until(() -> kv.get(all).getSiblingsCount() > 0);
             }
+            for (int node = 1; node <= 3; node++) {
+                keep(nodes.kv(node).getChannel());
+            }
+            KvServiceGrpc.KvServiceBlockingStub other =
+                    KvServiceGrpc.newBlockingStub(nodes.channel(nodes.node(1).clientAddress()));
+            keep(other.getChannel());
+
             for (int i = 0; i < IN_FLIGHT; i++) {
                 for (int node = 1; node <= 3; node++) {
                     KvServiceGrpc.newStub(nodes.kv(node).getChannel())
@@ -78,8 +86,6 @@ class LargeAnswersTest {
                             .get(get("large"), new Counting());
                 }
             }
-            KvServiceGrpc.KvServiceBlockingStub other =
-                    KvServiceGrpc.newBlockingStub(nodes.channel(nodes.node(1).clientAddress()));
             do {
                 GetResponse small = awaitNodes()
                         .pollInSameThread()
@@ -96,6 +102,12 @@ class LargeAnswersTest {
             }
             assertThat(nodes.fatal).isEmpty();
         }
+    }
+
+    /** Opens a stream that lasts. A node that limps on a busy machine would otherwise send the client away, and gRPC would fail the calls that wait in it. */
+    private static void keep(Channel channel) {
+        channel.newCall(KvServiceGrpc.getPipelineMethod(), CallOptions.DEFAULT)
+                .start(new ClientCall.Listener<>() {}, new Metadata());
     }
 
     /** It lacks the time, or its peers are silent. A lack of memory is another matter. */
