@@ -41,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -65,6 +66,9 @@ import redis.clients.jedis.resps.ScanResult;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RedisGatewayIT {
+    /** Leaves the processor to the node that starts. */
+    private static final Duration BETWEEN_COUNTS = Duration.ofMillis(50);
+
 
     @TempDir
     private Path folder;
@@ -237,6 +241,7 @@ final class RedisGatewayIT {
     private void count(Running gateway, Set<Long> counts, AtomicLong unknown, AtomicBoolean running) {
         try (Jedis redis = connect(gateway)) {
             while (running.get()) {
+                LockSupport.parkNanos(BETWEEN_COUNTS.toNanos());
                 long floor = counts.size();
                 try {
                     long count = redis.incr("count");
