@@ -69,7 +69,6 @@ final class RedisGatewayIT {
     /** Leaves the processor to the node that starts. */
     private static final Duration BETWEEN_COUNTS = Duration.ofMillis(50);
 
-
     @TempDir
     private Path folder;
 
