@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -226,6 +227,21 @@ class PausedMachineTest {
 
         assertThat(ClientCalls.answer(repeatedAtAnotherOwner(ensuresExpiry)).number())
                 .isEqualTo(before + 1);
+    }
+
+    @Test
+    void anotherOwnerConfirmsAnIncrementWithoutATtlOfAZeroThatExpires() {
+        start(BucketType.LINEARIZABLE);
+        world.wrote(world.a, world.writing("0", LIFE));
+        IntFunction<ClientWrite> attempt = number ->
+                world.writing("", null, Bytes.EMPTY, "increment", number).with(new Mutation.Increment(1, false));
+        ClientCalls.begun(ClientCalls.write(world.cluster, world.a, attempt.apply(1)));
+        world.cluster.node(world.a).disconnect();
+
+        var retry = world.cluster.write(world.b, attempt.apply(2));
+        world.cluster.pass(Duration.ofMillis(100));
+
+        assertThat(ClientCalls.answer(retry).number()).isEqualTo(1);
     }
 
     @ParameterizedTest

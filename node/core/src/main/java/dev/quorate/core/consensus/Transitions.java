@@ -99,7 +99,7 @@ final class Transitions {
      * which must stay, so its retry fails instead.
      */
     private Result<RegisterState> confirmed(RegisterState state, WriteCommand command, long nowMillis) {
-        if (!state.expires() || command.expirySeconds() != 0) {
+        if (!state.expires() || !command.expires() || command.expirySeconds() != 0) {
             return Result.of(state);
         }
         long wanted = expiryOf(command, nowMillis);
