@@ -237,13 +237,14 @@ class BulkWriterTest {
     }
 
     @Test
-    void aSetIsKeptOnlyAfterItsWriteInDoubtWasRepeated() throws IOException {
+    void aSetsWriteInDoubtIsRepeatedAndNotReportedAsKept() throws IOException {
         Run copy = undeleteBesideAnotherClient("set");
 
         assertThat(windows()).containsExactly("0-10000504", "10000504-10001004");
         assertThat(node.writeOptions.get(1).getRequestId())
                 .isEqualTo(node.writeOptions.get(0).getRequestId());
-        assertThat(copy.out()).contains("1 kept");
+        assertThat(copy.exitCode()).isZero();
+        assertThat(copy.out()).doesNotContain("1 kept");
     }
 
     @Test

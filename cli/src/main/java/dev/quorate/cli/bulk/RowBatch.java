@@ -265,7 +265,8 @@ final class RowBatch {
             return;
         }
         key.purpose = Purpose.REPLACE;
-        key.resultOfWrites = Result.KEPT;
+        // The repetition adds its items to the other value.
+        key.resultOfWrites = Result.WRITTEN;
         writes.addAll(repeated);
         key.unansweredWrites += repeated.size();
     }
