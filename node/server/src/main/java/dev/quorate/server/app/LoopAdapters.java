@@ -46,6 +46,7 @@ final class LoopAdapters {
     private final BootSource boots;
     private final LmdbStorage storage;
     private final ZstdCompression compression;
+    private boolean disconnected;
 
     private LoopAdapters(
             NodeSettings settings,
@@ -137,9 +138,17 @@ final class LoopAdapters {
     }
 
     /** Call on the loop. */
+    /** Ends the connections that this loop has opened. */
+    void disconnect() {
+        if (!disconnected) {
+            disconnected = true;
+            links.stop();
+            transport.stop();
+        }
+    }
+
     void close() {
-        links.stop();
-        transport.stop();
+        disconnect();
         compression.close();
     }
 }

@@ -551,6 +551,8 @@ public final class NodeProcess implements AutoCloseable {
         }
         security.close();
         access.close();
+        // No record may leave after the stop note (rules.md G13).
+        onEachLoop(index -> adapters.get(index).disconnect());
         onEachLoop(index -> core.shards().get(index).collector().stop());
         storage.close(core::forOneLoop);
         monitoring.metricsText().close();

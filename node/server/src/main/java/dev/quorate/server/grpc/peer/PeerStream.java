@@ -312,10 +312,15 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     /** A copy that runs beside the member must not ask for that member's place, which it would get at the member's next restart. */
     private ConnectionEnd unlessTwin(PeerGreeting greeting, ConnectionEnd refusal) {
-        boolean isTwin = refusal.comeback() != Comeback.NONE
-                && refusal.status() == null
-                && objectionToTwin(greeting).isPresent();
-        return isTwin ? ConnectionEnd.ofDisk(refusal.text(), Comeback.NONE) : refusal;
+        boolean refusesDisk = refusal.reason() == ConnectionEnd.Reason.NODE_REMOVED && refusal.status() == null;
+        // An empty disk asks for admission even without advice. A mismatch dismisses no node.
+        boolean wouldAsk = refusal.comeback() != Comeback.NONE || !greeting.getHoldsRecords();
+        if (!refusesDisk || !wouldAsk) {
+            return refusal;
+        }
+        return objectionToTwin(greeting)
+                .map(twin -> greeting.getHoldsRecords() ? ConnectionEnd.ofDisk(refusal.text(), Comeback.NONE) : twin)
+                .orElse(refusal);
     }
 
     private void begin(RequestSink to, PeerOperation operation) {

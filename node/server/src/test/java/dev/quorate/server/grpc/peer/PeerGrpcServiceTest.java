@@ -344,6 +344,24 @@ class PeerGrpcServiceTest {
     }
 
     @Test
+    void anEmptyTwinOfARunningMemberIsNotDismissedIntoAskingForItsPlace() throws Exception {
+        stoppedAt = new SystemClock().nanos();
+        Caller running = new Caller();
+        running.out.onNext(greetingFrom(1, "h2:7401"));
+        assertThat(running.next().hasGreeting()).isTrue();
+        NodeEntry second = ring.state().node(N2);
+        change(edit -> edit.level(Feature.LATEST_LEVEL)
+                .node(new NodeEntry(second.placement(), "named", "h2:7400", "h2:7401", "h2:7402", second.status())));
+        ExchangeRequest.Builder empty = greetingFrom(2, "h2:7401").toBuilder();
+        empty.getGreetingBuilder().setHoldsRecords(false);
+
+        Caller twin = new Caller();
+        twin.out.onNext(empty.build());
+
+        assertThat(twin.ending().getDescription()).contains("another process already runs as n2");
+    }
+
+    @Test
     void aVacantMemberMayStartOverUntilAnotherDiskHasItsPlace() throws Exception {
         NodeEntry second = ring.state().node(N2);
         change(edit -> edit.level(Feature.LATEST_LEVEL).node(second.withoutDisk()));
