@@ -26,6 +26,10 @@ public record Replacements(int diskChanges, List<Awaited> awaited) {
         Check.argument(awaited.size() <= MOST_AWAITED, "%d awaited machines", awaited.size());
     }
 
+    public boolean awaits(NodeId removed) {
+        return awaited.stream().anyMatch(machine -> machine.removed().equals(removed));
+    }
+
     public Replacements withDiskChange() {
         return new Replacements(diskChanges + 1, awaited);
     }

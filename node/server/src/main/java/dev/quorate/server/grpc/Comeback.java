@@ -18,6 +18,6 @@ public enum Comeback {
         if (ring.statusOf(node) != NodeStatus.REMOVED || !ring.scaling().replaces()) {
             return NONE;
         }
-        return ring.replacements().awaited().contains(node) ? DATA_EXPENDABLE : KEEPING_DATA;
+        return ring.replacements().awaits(node) ? DATA_EXPENDABLE : KEEPING_DATA;
     }
 }
