@@ -30,9 +30,9 @@ public final class Autoscaling {
     private final long beganNanos;
     // Null until the node serves at level 5.
     private @Nullable WorkHistory history;
-    private Work.Condition condition = Work.Condition.UNKNOWN;
+    private Work.NodeCondition condition = Work.NodeCondition.UNKNOWN;
 
-    private record ShardSample(WorkSample work, Work.Condition condition) {
+    private record ShardSample(WorkSample work, Work.NodeCondition condition) {
         ShardSample(Shard shard) {
             this(shard.sampleWork(), shard.checkCondition());
         }

@@ -243,21 +243,21 @@ public final class Shard {
     }
 
     /** Also retries the repairs of damaged records, so that a past failure does not count for ever. */
-    Work.Condition checkCondition() {
+    Work.NodeCondition checkCondition() {
         if (replica.recovering().mayLackAny() || rescue.isWaiting()) {
             rescue.retry();
-            return Work.Condition.RECOVERING;
+            return Work.NodeCondition.RECOVERING;
         }
         boolean fills = node.storage().space().isUsedBy(FILLING_PERCENT)
                 || node.storage().refusal(Storage.WriteKind.CLIENT_PUT) == Storage.Pressure.STORAGE_FULL;
         if (!fills) {
-            return Work.Condition.SOUND;
+            return Work.NodeCondition.SOUND;
         }
         // While a link holds the collection up, a vacant member would free nothing.
         Collector.CollectionStatus collection = collector.status();
         return collection.overdueSeconds() > 0 && collection.links().isEmpty()
-                ? Work.Condition.FILLING
-                : Work.Condition.SOUND;
+                ? Work.NodeCondition.FILLING
+                : Work.NodeCondition.SOUND;
     }
 
     /** 0 to 100: how full the fullest queue of an operation is. */

@@ -146,7 +146,7 @@ public final class GossipCodec {
         int latePercent = in.intBetween(0, 100, "late operations");
         int busiestSlot = in.intBetween(0, Integer.MAX_VALUE, "slot");
         int busiestPercent = in.intBetween(0, 100, "part of a slot");
-        Work.Condition[] conditions = Work.Condition.values();
+        Work.NodeCondition[] conditions = Work.NodeCondition.values();
         int flags = in.intBetween(0, 2 * conditions.length - 1, "flags");
         return new Work(
                 demand,

@@ -24,9 +24,9 @@ public record Work(
         int busiestSlot,
         int busiestPercent,
         boolean hintsWait,
-        Condition condition) {
+        NodeCondition condition) {
     /** What the leading voter must know of a member before it gives up another one. The order is that of the encoding. Of the conditions of its shards, a node announces the one that comes last here. */
-    public enum Condition {
+    public enum NodeCondition {
         /** Below level 9, no condition is announced. */
         UNKNOWN,
         SOUND,
@@ -75,10 +75,10 @@ public record Work(
                 busiestSlot,
                 busiestPercent,
                 hintsWait,
-                Condition.UNKNOWN);
+                NodeCondition.UNKNOWN);
     }
 
-    public Work with(Condition now) {
+    public Work with(NodeCondition now) {
         return new Work(
                 demand,
                 low,

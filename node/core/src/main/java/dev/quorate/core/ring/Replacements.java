@@ -11,9 +11,9 @@ import java.util.stream.Stream;
  * @param diskChanges how often a member has become vacant, or has got a disk after that
  * @param awaited members that the cluster removed by itself, oldest first. Their machines join again without a command
  */
-public record Replacements(int diskChanges, List<Awaited> awaited) {
+public record Replacements(int diskChanges, List<AwaitedMachine> awaited) {
     /** @param firstNumber the lowest that the machine's next node can have; older nodes on its host are others */
-    public record Awaited(NodeId removed, int firstNumber) {}
+    public record AwaitedMachine(NodeId removed, int firstNumber) {}
 
     public static final Replacements NONE = new Replacements(0, List.of());
 
@@ -34,12 +34,12 @@ public record Replacements(int diskChanges, List<Awaited> awaited) {
         return new Replacements(diskChanges + 1, awaited);
     }
 
-    public Replacements awaiting(Awaited machine) {
-        Stream<Awaited> kept = awaited.stream().skip(awaited.size() < MOST_AWAITED ? 0 : 1);
+    public Replacements awaiting(AwaitedMachine machine) {
+        Stream<AwaitedMachine> kept = awaited.stream().skip(awaited.size() < MOST_AWAITED ? 0 : 1);
         return withAwaited(Stream.concat(kept, Stream.of(machine)).toList());
     }
 
-    public Replacements withAwaited(List<Awaited> machines) {
+    public Replacements withAwaited(List<AwaitedMachine> machines) {
         return new Replacements(diskChanges, machines);
     }
 }

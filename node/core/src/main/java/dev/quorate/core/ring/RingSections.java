@@ -164,7 +164,7 @@ final class RingSections {
     private static Bytes replacements(Replacements replacements) {
         ByteWriter out = new ByteWriter(16);
         out.varint(replacements.diskChanges());
-        for (Replacements.Awaited machine : replacements.awaited()) {
+        for (Replacements.AwaitedMachine machine : replacements.awaited()) {
             out.varint(machine.removed().number());
             out.varint(machine.firstNumber());
         }
@@ -173,10 +173,11 @@ final class RingSections {
 
     private static Replacements replacements(ByteReader in) {
         int diskChanges = in.intBetween(0, Integer.MAX_VALUE / 2, "changes of disks");
-        List<Replacements.Awaited> awaited = new ArrayList<>();
+        List<Replacements.AwaitedMachine> awaited = new ArrayList<>();
         while (in.left() > 0) {
             NodeId removed = new NodeId(in.intBetween(1, Integer.MAX_VALUE, "awaited node"));
-            awaited.add(new Replacements.Awaited(removed, in.intBetween(1, Integer.MAX_VALUE, "its first number")));
+            awaited.add(
+                    new Replacements.AwaitedMachine(removed, in.intBetween(1, Integer.MAX_VALUE, "its first number")));
         }
         return new Replacements(diskChanges, awaited);
     }

@@ -6,7 +6,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
-import dev.quorate.core.ring.Replacements.Awaited;
+import dev.quorate.core.ring.Replacements.AwaitedMachine;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
@@ -16,7 +16,6 @@ import dev.quorate.core.topology.Outlook.Action;
 import dev.quorate.core.topology.Outlook.Remedy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,7 +31,7 @@ final class AutoReplacement {
     record Choice(Remedy remedy, @Nullable RingState next) {}
 
     /** @param lacks why the member cannot be replaced, as a clause; empty if {@code next} is the ring without it */
-    private record Attempt(@Nullable RingState next, String lacks) {}
+    private record TriedPlan(@Nullable RingState next, String lacks) {}
 
     private static final String STATUS = "kvctl cluster status";
 
@@ -61,7 +60,7 @@ final class AutoReplacement {
         if (lasting != null) {
             return waiting(lasting, false);
         }
-        Attempt alone = replace(withoutStagedJoins(), member);
+        TriedPlan alone = replace(withoutStagedJoins(), member);
         boolean needsMachine = alone.next == null;
         Objection passing = checks.ofMembers(member);
         if (passing != null) {
@@ -72,7 +71,7 @@ final class AutoReplacement {
                 return waiting(new Objection(joiner + " is about to join", STATUS), needsMachine);
             }
         }
-        Attempt attempt = ring.staged().isEmpty() ? alone : replace(ring, member);
+        TriedPlan attempt = ring.staged().isEmpty() ? alone : replace(ring, member);
         if (attempt.next != null) {
             Remedy remedy = new Remedy(Action.REPLACE, needsMachine, "", "kvctl cluster transfers");
             return new Choice(remedy, awaiting(member, attempt.next));
@@ -86,7 +85,7 @@ final class AutoReplacement {
     /** A vacant member cannot restore a quorum by its return, so only a filling disk is worth that step (rules.md Y5). */
     private Choice withoutSuccessor(NodeId member, String lacks) {
         NodeId filling = ring.withDisks().stream()
-                .filter(id -> !id.equals(member) && health.apply(id).condition() == Work.Condition.FILLING)
+                .filter(id -> !id.equals(member) && health.apply(id).condition() == Work.NodeCondition.FILLING)
                 .findFirst()
                 .orElse(null);
         if (ring.isVacant(member) || filling == null) {
@@ -126,20 +125,21 @@ final class AutoReplacement {
         return edit.build();
     }
 
-    private Attempt replace(RingState base, NodeId member) {
-        Step step = planner.commit(
-                base, scopes.apply(new TreeMap<>(Map.of(member, new StagedChange.Replace(null, false)))));
+    private TriedPlan replace(RingState base, NodeId member) {
+        SortedMap<NodeId, StagedChange> replacement = new TreeMap<>();
+        replacement.put(member, new StagedChange.Replace(null, false));
+        Step step = planner.commit(base, scopes.apply(replacement));
         if (step instanceof Step.To to) {
             if (to.next().moves().stream().anyMatch(move -> to.next().isVacant(move.to()))) {
-                return new Attempt(null, "a vacant member would have to take some of its slots");
+                return new TriedPlan(null, "a vacant member would have to take some of its slots");
             }
             String domain = lostFaultDomain(member, to.next());
             return domain.isEmpty()
-                    ? new Attempt(to.next(), "")
-                    : new Attempt(null, "it is the last node of " + domain);
+                    ? new TriedPlan(to.next(), "")
+                    : new TriedPlan(null, "it is the last node of " + domain);
         }
         Rejection why = ((Step.Not) step).rejection();
-        return new Attempt(
+        return new TriedPlan(
                 null,
                 why.reason() == Rejection.Reason.NO_ROOM
                         ? "the other nodes have no room for its data"
@@ -171,7 +171,7 @@ final class AutoReplacement {
                 ring.statusOf(member) == NodeStatus.NORMAL && joiners().stream().allMatch(this::hasReturned);
         return shrinks && !ring.scaling().isOn()
                 ? next.amend()
-                        .replacements(next.replacements().awaiting(new Awaited(member, ring.nextNodeNumber())))
+                        .replacements(next.replacements().awaiting(new AwaitedMachine(member, ring.nextNodeNumber())))
                         .build()
                 : next;
     }
@@ -179,7 +179,7 @@ final class AutoReplacement {
     /** The next step for the machines that the cluster has replaced, and that are back; null if none is due. */
     @Nullable
     RingState readmission() {
-        List<Awaited> awaited = new ArrayList<>(ring.replacements().awaited());
+        List<AwaitedMachine> awaited = new ArrayList<>(ring.replacements().awaited());
         if (awaited.removeIf(machine -> ring.withDisks().stream().anyMatch(member -> isOn(machine, member)))) {
             return ring.edit()
                     .replacements(ring.replacements().withAwaited(awaited))
@@ -197,7 +197,7 @@ final class AutoReplacement {
         return ring.replacements().awaited().stream().anyMatch(machine -> isOn(machine, joiner));
     }
 
-    private boolean isOn(Awaited machine, NodeId node) {
+    private boolean isOn(AwaitedMachine machine, NodeId node) {
         NodeEntry now = Objects.requireNonNull(ring.node(node));
         NodeEntry former = ring.node(machine.removed());
         return former != null

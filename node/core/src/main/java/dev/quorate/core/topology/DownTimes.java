@@ -13,9 +13,9 @@ import java.util.function.Function;
  * wrong clock nor a pause of this process adds time. The counts are lost at a restart, which only delays a replacement.
  */
 final class DownTimes {
-    private record Count(long heartbeat, Duration time) {}
+    private record DownTime(long heartbeat, Duration time) {}
 
-    private final SortedMap<NodeId, Count> counts = new TreeMap<>();
+    private final SortedMap<NodeId, DownTime> counts = new TreeMap<>();
 
     /** Call after each step of time. */
     void add(Duration step, RingState ring, Function<NodeId, MemberHealth> health) {
@@ -30,13 +30,13 @@ final class DownTimes {
         if (missing.size() == 1 && !ring.paused()) {
             NodeId only = missing.get(0);
             if (health.apply(only).isDown()) {
-                counts.put(only, new Count(health.apply(only).heartbeat(), of(only).plus(step)));
+                counts.put(only, new DownTime(health.apply(only).heartbeat(), of(only).plus(step)));
             }
         }
     }
 
     Duration of(NodeId member) {
-        Count count = counts.get(member);
+        DownTime count = counts.get(member);
         return count == null ? Duration.ZERO : count.time;
     }
 

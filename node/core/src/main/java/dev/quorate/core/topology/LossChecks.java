@@ -115,10 +115,10 @@ final class LossChecks {
             if (other.equals(member)) {
                 continue;
             }
-            if (!known.isAlive() || known.condition() == Work.Condition.UNKNOWN) {
+            if (!known.isAlive() || known.condition() == Work.NodeCondition.UNKNOWN) {
                 return new Objection("the state of " + other + " is not known yet", STATUS);
             }
-            if (known.condition() == Work.Condition.RECOVERING) {
+            if (known.condition() == Work.NodeCondition.RECOVERING) {
                 return new Objection(other + " is recovering, and may need its data", "kvctl repair status");
             }
         }

@@ -29,7 +29,7 @@ public record MemberHealth(
         return liveness == Liveness.DOWN;
     }
 
-    Work.Condition condition() {
-        return work == null ? Work.Condition.UNKNOWN : work.condition();
+    Work.NodeCondition condition() {
+        return work == null ? Work.NodeCondition.UNKNOWN : work.condition();
     }
 }

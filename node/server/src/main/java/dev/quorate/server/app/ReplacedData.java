@@ -98,6 +98,6 @@ final class ReplacedData {
         Work work = view.work();
         return view.verdict() == MemberView.Verdict.ALIVE
                 && work != null
-                && (work.condition() == Work.Condition.SOUND || work.condition() == Work.Condition.FILLING);
+                && (work.condition() == Work.NodeCondition.SOUND || work.condition() == Work.NodeCondition.FILLING);
     }
 }

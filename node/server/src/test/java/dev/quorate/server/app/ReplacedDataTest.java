@@ -6,7 +6,7 @@ import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
-import dev.quorate.core.peer.Work.Condition;
+import dev.quorate.core.peer.Work.NodeCondition;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
@@ -50,14 +50,14 @@ class ReplacedDataTest {
         "ALIVE, SOUND, 1, 3, false",
         "ALIVE, SOUND, 3, 1, false"
     })
-    void everyOtherMemberMustHaveAllItsData(Verdict verdict, Condition condition, int r, int w, boolean redundant) {
+    void everyOtherMemberMustHaveAllItsData(Verdict verdict, NodeCondition condition, int r, int w, boolean redundant) {
         assertThat(isRedundant(RING, view(3, verdict, condition), r, w)).isEqualTo(redundant);
     }
 
     @Test
     void theDataStaysWhileAnotherMemberIsVacant() {
         RingState ring = RING.edit().node(RING.node(IDS.get(2)).withoutDisk()).build();
-        assertThat(isRedundant(ring, view(3, Verdict.DOWN, Condition.SOUND), 2, 2))
+        assertThat(isRedundant(ring, view(3, Verdict.DOWN, NodeCondition.SOUND), 2, 2))
                 .isFalse();
     }
 
@@ -66,10 +66,13 @@ class ReplacedDataTest {
                 IDS.get(0),
                 ring,
                 List.of(new Bucket("default", 1, 3, r, w, Bucket.BlindWrites.OVERWRITE_SEEN)),
-                List.of(view(1, Verdict.ALIVE, Condition.RECOVERING), view(2, Verdict.ALIVE, Condition.SOUND), third));
+                List.of(
+                        view(1, Verdict.ALIVE, NodeCondition.RECOVERING),
+                        view(2, Verdict.ALIVE, NodeCondition.SOUND),
+                        third));
     }
 
-    private static MemberView view(int node, Verdict verdict, Condition condition) {
+    private static MemberView view(int node, Verdict verdict, NodeCondition condition) {
         Work work = new Work(0, 0, 0, 0, 0, 0, 0, 0, 0, false, condition);
         return new MemberView(new NodeId(node), verdict, 1, Duration.ZERO, List.of(), 0, work);
     }

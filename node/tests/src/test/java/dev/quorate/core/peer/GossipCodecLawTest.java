@@ -146,6 +146,6 @@ class GossipCodecLawTest {
                 random.nextInt(1 << 16),
                 random.nextInt(101),
                 random.nextBoolean(),
-                Work.Condition.values()[random.nextInt(Work.Condition.values().length)]);
+                Work.NodeCondition.values()[random.nextInt(Work.NodeCondition.values().length)]);
     }
 }

@@ -168,7 +168,7 @@ final class AnyRingState {
                     random.nextBoolean()
                             ? edit.replacements.withDiskChange()
                             : edit.replacements.awaiting(
-                                    new Replacements.Awaited(new NodeId(1 + random.nextInt(300)), 301)));
+                                    new Replacements.AwaitedMachine(new NodeId(1 + random.nextInt(300)), 301)));
         }
     }
 

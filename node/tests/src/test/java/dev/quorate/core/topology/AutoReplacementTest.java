@@ -9,7 +9,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
-import dev.quorate.core.peer.Work.Condition;
+import dev.quorate.core.peer.Work.NodeCondition;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
@@ -74,7 +74,7 @@ class AutoReplacementTest {
     @Test
     void aFillingDiskMakesItVacant() {
         cluster(3);
-        health.put(OTHER, alive(Condition.FILLING));
+        health.put(OTHER, alive(NodeCondition.FILLING));
 
         RingState next = choice().next();
 
@@ -95,7 +95,7 @@ class AutoReplacementTest {
         assertThat(choice().remedy().reason()).contains("no room");
         assertThat(choice().remedy().needsMachine()).isTrue();
 
-        health.put(OTHER, alive(Condition.FILLING));
+        health.put(OTHER, alive(NodeCondition.FILLING));
         assertThat(choice().remedy().action()).isEqualTo(Action.VACATE);
     }
 
@@ -124,7 +124,7 @@ class AutoReplacementTest {
         assertThat(choice().remedy().reason()).isEqualTo("n4 is about to join");
         assertThat(choice().remedy().needsMachine()).isTrue();
 
-        health.put(joiner, alive(Condition.SOUND));
+        health.put(joiner, alive(NodeCondition.SOUND));
         assertThat(choice().remedy().needsMachine()).isTrue();
         RingState next = choice().next();
 
@@ -136,7 +136,7 @@ class AutoReplacementTest {
     void aVacantMemberIsReplacedWhenAMachineComes() {
         cluster(3);
         ring = Admissions.vacate(ring, DEAD);
-        health.put(OTHER, alive(Condition.FILLING));
+        health.put(OTHER, alive(NodeCondition.FILLING));
         assertThat(choice().next()).isNull();
 
         admit("m4", "r");
@@ -152,7 +152,7 @@ class AutoReplacementTest {
         READS_OF_ONE_NODE(3, "R=1 and W=3", test -> test.planner = planner(1, 3)),
         Y3_OTHER_DOWN_NODES_ARE_IGNORED(3, "n1 is down too", test -> test.health.put(new NodeId(1), DOWN)),
         Y3_RECOVERING_NODES_ARE_IGNORED(
-                4, "n1 is recovering", test -> test.health.put(new NodeId(1), alive(Condition.RECOVERING))),
+                4, "n1 is recovering", test -> test.health.put(new NodeId(1), alive(NodeCondition.RECOVERING))),
         RESTARTED(
                 4,
                 "n1 is not known",
@@ -182,7 +182,7 @@ class AutoReplacementTest {
     @EnumSource
     void inDoubtItWaitsAndSaysWhy(Doubt doubt) {
         cluster(doubt.nodes);
-        health.put(OTHER, alive(Condition.FILLING));
+        health.put(OTHER, alive(NodeCondition.FILLING));
         assertThat(choice().next()).isNotNull();
 
         doubt.cause.accept(this);
@@ -334,7 +334,7 @@ class AutoReplacementTest {
                 Bytes.EMPTY)));
     }
 
-    private static MemberHealth alive(Condition condition) {
+    private static MemberHealth alive(NodeCondition condition) {
         return new MemberHealth(Liveness.ALIVE, 1, new Work(0, 0, 0, 0, 0, 0, 0, 0, 0, false, condition));
     }
 
@@ -385,7 +385,7 @@ class AutoReplacementTest {
     }
 
     private MemberHealth healthOf(NodeId member) {
-        return health.getOrDefault(member, alive(Condition.SOUND));
+        return health.getOrDefault(member, alive(NodeCondition.SOUND));
     }
 
     private AutoReplacement judge() {
