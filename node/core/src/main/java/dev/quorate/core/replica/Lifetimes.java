@@ -303,9 +303,14 @@ public final class Lifetimes {
     /** The end of a record, or the later second until which its bucket's longest life and change feed need it. */
     public long keptUntilSeconds(StoredRecord record) {
         Bucket bucket = keyspace.bucketOf(record.key());
-        long pastEnds =
-                bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : pastEndsSeconds(bucket, record.object());
+        // With a longest life, nodes forget by the time of the write. A repair just before that must not keep a copy
+        // for another retention.
+        long since = bucket == null || bucket.longestLifeSeconds() == 0
+                ? lastEventSeconds(record)
+                : Math.max(
+                        pastEndsSeconds(bucket, record.object()),
+                        record.object().endSeconds());
         long kept = bucket == null ? 0 : endedKeptSeconds(bucket.feed());
-        return Math.max(endSeconds(record.object()), Math.max(pastEnds, lastEventSeconds(record)) + kept);
+        return Math.max(endSeconds(record.object()), since + kept);
     }
 }
