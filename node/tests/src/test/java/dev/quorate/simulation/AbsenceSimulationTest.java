@@ -11,6 +11,13 @@ import org.junit.jupiter.api.Test;
 
 /** No guarantee breaks while clusters replace their members, or give up disks that then return. */
 class AbsenceSimulationTest {
+    /** The process on the new disk loses power right after its admission. */
+    @Test
+    void aMachineThatHasReturnedMayCrashAtOnce() {
+        assertThat(Simulation.run(AbsencePlans.plan(700324), new Subject()).violations())
+                .isEmpty();
+    }
+
     @Test
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();

@@ -6,8 +6,8 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Machines that stay away until the cluster gives them up. When one returns to a vacant place, this class does what its server would: it sets the data
@@ -28,7 +28,8 @@ final class Absences {
     private final NewDisks newDisks;
     private final SimRandom random;
     private final int otherOwners;
-    private final SortedSet<Integer> awaitingAdmission = new TreeSet<>();
+    // By machine: the latest disk with which it has asked for admission.
+    private final SortedMap<Integer, SimDisk> emptyDisks = new TreeMap<>();
     private int disks;
 
     Absences(
@@ -111,7 +112,8 @@ final class Absences {
     }
 
     boolean awaitsAdmission(SimMachine machine) {
-        return awaitingAdmission.contains(machine.number()) && machine.process() == null;
+        return machine.disk() == emptyDisks.get(machine.number())
+                && machine.disk().admitted() == null;
     }
 
     private void look() {
@@ -121,12 +123,11 @@ final class Absences {
             if (process == null) {
                 continue;
             }
-            awaitingAdmission.remove(machine.number());
             if (ring.isActive(machine.number()) && isRefused(machine, process) && random.chance(NOTICES_AT_A_LOOK)) {
                 room.stop(process);
                 room.replaceDisk(machine, new SimDisk(), otherOwners);
                 room.end(machine, 1, false);
-                awaitingAdmission.add(machine.number());
+                emptyDisks.put(machine.number(), machine.disk());
                 newDisks.join(machine, "next-disk-" + ++disks, disks);
             }
         }
