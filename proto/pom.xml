@@ -17,6 +17,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -30,7 +31,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- Generated code only: nothing here that a check could ask us to mend. -->
+              <!-- Nearly all is generated code, which no check could ask us to mend. -->
               <compilerArgs combine.self="override"><arg>-nowarn</arg></compilerArgs>
               <proc>none</proc>
             </configuration>

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.proto.files.CheckedJson;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurableFiles;

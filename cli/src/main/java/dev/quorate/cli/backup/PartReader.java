@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.proto.files.CheckedJson;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;

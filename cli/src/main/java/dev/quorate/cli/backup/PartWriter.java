@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.proto.files.CheckedJson;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.cli.terminal.DurableFiles;

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -97,7 +98,7 @@ final class RestoreJournal {
         try {
             if (file != null) {
                 DurableFiles.createFolder(Objects.requireNonNull(file.getParent()));
-                CheckedJson.write(file, progress.build());
+                DurableFiles.replace(file, CheckedJson.bytesOf(progress.build()));
             }
         } catch (IOException e) {
             messages.accept("warning: cannot record the progress (" + DurableFiles.cause(e)

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.proto.files.CheckedJson;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurableFiles;
@@ -87,7 +88,7 @@ final class UnfinishedBackup implements AutoCloseable {
                 .setManifest(fresh)
                 .addAllRanges(Collections.nCopies(HashRange.COUNT, CreateProgress.Range.getDefaultInstance()))
                 .build();
-        CheckedJson.write(folder.resolve(PROGRESS), progress);
+        DurableFiles.replace(folder.resolve(PROGRESS), CheckedJson.bytesOf(progress));
         return progress;
     }
 
@@ -248,7 +249,7 @@ final class UnfinishedBackup implements AutoCloseable {
     }
 
     private void save(CreateProgress.Builder next) throws IOException {
-        CheckedJson.write(folder.resolve(PROGRESS), next.build());
+        DurableFiles.replace(folder.resolve(PROGRESS), CheckedJson.bytesOf(next.build()));
         progress = next.build();
     }
 
@@ -260,7 +261,7 @@ final class UnfinishedBackup implements AutoCloseable {
                         .sorted(Comparator.comparing(Part::getFirstHash))
                         .toList())
                 .build();
-        CheckedJson.write(folder.resolve(Backup.MANIFEST), manifest);
+        DurableFiles.replace(folder.resolve(Backup.MANIFEST), CheckedJson.bytesOf(manifest));
         Files.delete(folder.resolve(PROGRESS));
         Files.delete(folder.resolve(LOCK));
         return new Backup(folder, manifest);

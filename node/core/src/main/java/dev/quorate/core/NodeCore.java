@@ -1,5 +1,9 @@
 package dev.quorate.core;
 
+import org.jspecify.annotations.Nullable;
+import dev.quorate.core.snapshot.PartState;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.ring.ShardRange;
@@ -19,6 +23,7 @@ import java.util.function.UnaryOperator;
  * rest to the {@link WholeNode}. Called on the first event loop, where its stages complete as well.
  */
 public final class NodeCore {
+    private final NodeConfig config;
     private final NodeAssembly parts;
     private final Duration ringPatience;
 
@@ -37,6 +42,7 @@ public final class NodeCore {
     }
 
     NodeCore(NodeConfig config, NodeAssembly parts) {
+        this.config = config;
         this.parts = parts;
         this.ringPatience = config.ringPatience();
     }
@@ -102,6 +108,33 @@ public final class NodeCore {
     public WriteBatch forOneLoop(List<Storage.Entry> entries) {
         return ShardEntries.changes(
                 entries, List.of(ShardRange.ALL), whole().ring().state(), Shard::divide);
+    }
+
+    /** Why this node can give no part to a snapshot now; null if it can. */
+    public @Nullable String obstacleToSnapshot() {
+        RingState ring = whole().ring().state();
+        if (!ring.allows(Feature.RUNS)) {
+            return "snapshots need level " + Feature.RUNS.level() + ", and this cluster has level " + ring.level()
+                    + "; run 'kvctl cluster upgrade'";
+        }
+        if (state() != NodeState.READY) {
+            return "it is " + state();
+        }
+        if (!ring.table().contains(config.self()) || ring.isVacant(config.self())) {
+            return "it may own no slots in ring " + ring.version();
+        }
+        return whole().damagedSpans().isEmpty() ? null : "it is repairing damaged blocks";
+    }
+
+    /** Once this has completed, a copy of the storage with all that the log holds is this node's part of a snapshot (rules.md B1). */
+    public CompletionStage<Void> prepareSnapshot() {
+        return call(shard -> shard.replica().recovering().store()).thenRun(() -> {});
+    }
+
+    /** From any thread: the state of such a copy, from all entries of its table META. */
+    public PartState stateOfPart(List<Storage.Entry> meta) {
+        return PartState.read(
+                config.self(), config.genesis(), config.antiEntropy().enabled(), meta);
     }
 
     public NodeState state() {

@@ -46,6 +46,7 @@ class ArchitectureTest {
                     "storage.damage",
                     "storage.space",
                     "storage.conversion",
+                    "storage.snapshot",
                     "storage.engine")
             .map(name -> SERVER + "." + name)
             .toList();
@@ -157,7 +158,7 @@ class ArchitectureTest {
                                 "CommitLog DiskLogFiles GroupWriter Segments DirectoryLock",
                                 "Checkpoints SortedBin DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
-                                "ReadPool",
+                                "ReadPool PartCopy Snapshots ByteProgress",
                                 "Conversion ConversionReport MainEnvironment OldTree TableSizes",
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",

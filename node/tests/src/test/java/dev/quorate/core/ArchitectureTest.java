@@ -57,6 +57,7 @@ class ArchitectureTest {
             Map.entry("coordination", 7),
             Map.entry("transfer", 7),
             Map.entry("lifecycle", 7),
+            Map.entry("snapshot", 7),
             Map.entry("", 8));
 
     private static final String COORDINATION = CORE + ".coordination";

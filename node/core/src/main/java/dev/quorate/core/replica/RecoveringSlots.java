@@ -294,6 +294,28 @@ public final class RecoveringSlots {
         }
     }
 
+    /** The slots that a start from these entries would recover. */
+    public static BitSet storedIn(ShardEntries entries) {
+        int log2Slots = entries.ring().table().log2Slots();
+        List<Bytes> slots = entries.take(KEY);
+        List<Bytes> cuts = entries.take(CUT);
+        BitSet all = new BitSet();
+        if (slots.size() < entries.formerLoops()) {
+            all.set(0, 1 << log2Slots);
+        }
+        for (int i = 0; i < slots.size(); i++) {
+            all.or(decode(slots.get(i), cuts.isEmpty() ? null : cuts.get(i), log2Slots)
+                    .splitInto(log2Slots));
+        }
+        return entries.ring().table().width() == 1 ? new BitSet() : all;
+    }
+
+    /** Completes when the disk knows of all slots that have recovered so far, which a busy storage may have missed. */
+    public CompletionStage<Storage.Durable> store() {
+        storeUnlessBusy();
+        return node.storage().barrier();
+    }
+
     public boolean contains(int slot) {
         return enabled && recovering.get(slot);
     }

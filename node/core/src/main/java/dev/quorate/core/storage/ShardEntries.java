@@ -66,6 +66,11 @@ public final class ShardEntries {
         return entries.batch;
     }
 
+    /** For a reader of a copied table, which takes entries and puts none. */
+    public static ShardEntries toRead(List<Storage.Entry> stored, RingState ring) {
+        return new ShardEntries(stored, List.of(ShardRange.ALL), ring);
+    }
+
     static Bytes storedKey(ShardRange range, Bytes key) {
         return range.isAll()
                 ? key

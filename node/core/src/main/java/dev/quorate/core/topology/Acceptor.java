@@ -80,6 +80,12 @@ final class Acceptor {
                 });
     }
 
+    /** Adds the memory of a voter that is sure to have promised and accepted nothing. */
+    static WriteBatch withoutVotes(WriteBatch batch) {
+        return batch.andPut(Table.META, PROMISED, bytes(Ballot.NONE, Bytes.owning(new byte[] {SURE})))
+                .andDelete(Table.META, ACCEPTED);
+    }
+
     /** Whether the voter abstains because it may have lost its memory. */
     boolean isForgetful() {
         return forgetful;

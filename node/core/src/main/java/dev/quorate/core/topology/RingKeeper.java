@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.Optional;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -255,10 +256,7 @@ final class RingKeeper {
             return;
         }
         next = null;
-        WriteBatch batch = WriteBatch.put(Table.META, KEY, RingCodec.encode(committed));
-        if (committed.level() > Feature.FIRST_LEVEL) {
-            batch.andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) committed.level()}));
-        }
+        WriteBatch batch = storing(committed);
         Watched.whenComplete(context.storage().commit(batch), context.loop(), (durable, failure) -> {
             // After a failed sync the process ends; until then this node keeps its present ring.
             if (failure == null) {
@@ -267,6 +265,21 @@ final class RingKeeper {
                 storeNext();
             }
         });
+    }
+
+    static WriteBatch storing(RingState committed) {
+        WriteBatch batch = WriteBatch.put(Table.META, KEY, RingCodec.encode(committed));
+        if (committed.level() > Feature.FIRST_LEVEL) {
+            batch.andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) committed.level()}));
+        }
+        return batch;
+    }
+
+    static Optional<RingState> storedIn(List<Storage.Entry> meta) {
+        return meta.stream()
+                .filter(entry -> entry.key().equals(KEY))
+                .map(entry -> RingCodec.decode(entry.value()))
+                .findAny();
     }
 
     /** A ring is used only once it is durable: a crash may keep what another loop wrote later, and lose the ring (rules.md C4). */

@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
@@ -14,6 +15,9 @@ final class VersionRanges {
     /** More than a key uses up in years of writes. All the buckets that a cluster can ever create take less than half of the 63 bits. */
     static final long STEP = 1L << 48;
 
+    /** Covers a million changes of the ring that a cluster makes after its snapshot, as for a backup (consensus.md P13). */
+    static final long RESTORE_GAP = 1L << 52;
+
     private VersionRanges() {}
 
     /**
@@ -26,7 +30,7 @@ final class VersionRanges {
         long highest =
                 present.stream().mapToLong(Bucket::firstVersion).reduce(catalog.droppedFirstVersion(), Math::max);
         long counted = STEP * (present.size() + catalog.dropped().size());
-        return counted == 0 ? 0 : Math.max(counted, highest + STEP);
+        return counted == 0 && highest == 0 ? 0 : Math.max(counted, highest + STEP);
     }
 
     /** The catalog that remembers where the versions of a bucket began, which is being dropped. */
@@ -42,6 +46,27 @@ final class VersionRanges {
                                 bucket.type(), Math.min(bucket.firstVersion() + STEP, Bucket.MAX_FIRST_VERSION))
                         : bucket)
                 .toList());
+    }
+
+    /**
+     * For a cluster that is restored from a snapshot, whose original may have gone on to give out versions (rules.md B7).
+     *
+     * @param remembersDropped whether the ring can also place the buckets that are created later, which the original may have had too
+     */
+    static BucketCatalog restored(BucketCatalog catalog, boolean remembersDropped) {
+        BucketCatalog raised = catalog.withBuckets(catalog.buckets().stream()
+                .map(bucket ->
+                        hasVersions(bucket) ? bucket.withType(bucket.type(), aboveGap(bucket.firstVersion())) : bucket)
+                .toList());
+        return remembersDropped ? raised.withDroppedFirstVersion(aboveGap(nextFirstVersion(catalog))) : raised;
+    }
+
+    private static long aboveGap(long firstVersion) {
+        Check.argument(
+                firstVersion <= Bucket.MAX_FIRST_VERSION - RESTORE_GAP,
+                "no versions are left above those of a bucket that begin at %d",
+                firstVersion);
+        return firstVersion + RESTORE_GAP;
     }
 
     /** Any later ring has a higher base, so a key that starts anew under it repeats no version from that ring. */

@@ -72,6 +72,8 @@ public final class MethodRights {
         admin("RepairService", Need.AUDITED, "StartRepair", "AcceptLoss");
         admin("SecurityService", Need.ADMIN, "GetSecurity");
         admin("SecurityService", Need.AUDITED, "SecureCluster");
+        admin("SnapshotService", Need.ADMIN, "AwaitSnapshot", "ListSnapshots");
+        admin("SnapshotService", Need.AUDITED, "BeginSnapshot", "FinishSnapshot", "RemoveSnapshot");
         admin("UserService", Need.ADMIN, "ListUsers");
         admin("UserService", Need.AUDITED, "CreateUser", "PutUser", "UpdateUser", "DeleteUser");
         admin("UserService", Need.AUDITED, "AddToken", "RevokeToken");

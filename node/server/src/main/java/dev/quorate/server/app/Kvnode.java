@@ -42,10 +42,10 @@ import picocli.CommandLine.Parameters;
 /** {@code kvnode}: runs a node, and checks and prints its configuration. */
 @Command(
         name = "kvnode",
-        description = "Runs a Quorate node, and creates and checks its configuration.",
+        description = "Runs a Quorate node, creates and checks its configuration, and restores its data from a snapshot.",
         versionProvider = Kvnode.Version.class,
         mixinStandardHelpOptions = true,
-        subcommands = {Kvnode.RunCommand.class, Kvnode.Config.class},
+        subcommands = {Kvnode.RunCommand.class, Kvnode.Config.class, RestoreCommand.class},
         footer = {
             "",
             "Exit codes: 0 stopped by a signal, 1 failure, 2 wrong options or configuration.",

@@ -1,5 +1,7 @@
 package dev.quorate.server.app;
 
+import dev.quorate.server.storage.snapshot.PartRestore;
+import dev.quorate.server.grpc.admin.SnapshotGrpcService;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
@@ -153,6 +155,7 @@ public final class NodeProcess implements AutoCloseable {
                     thrown -> fatal.stopProcess(
                             "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
             try {
+                PartRestore.requireNoneUnderWay(directory);
                 FormerData.complete(directory);
                 FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
                 return new NodeProcess(this, loop);
@@ -280,7 +283,7 @@ public final class NodeProcess implements AutoCloseable {
                 network.onDismissal(() -> startsOverAs(true).ifPresent(dismissed::complete));
             });
 
-            List<BindableService> forAdmins = adminServices(cluster, addressBook);
+            List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
             this.admin = listeners.admin(forAdmins);
             undo.push(admin::shutdownNow);
@@ -316,7 +319,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    private List<BindableService> adminServices(ClusterSettings cluster, AddressBook addressBook) {
+    private List<BindableService> adminServices(ClusterSettings cluster, AddressBook addressBook, IdentityFile identity) {
         LoopAdapters first = adapters.get(0);
         ServerContext context = first.context;
         long transferBytesPerSecond = settings.transfer().bytesPerSecond();
@@ -339,6 +342,7 @@ public final class NodeProcess implements AutoCloseable {
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
                         new HintGrpcService(self, core, context.defects()),
+                        new SnapshotGrpcService(cluster, version(), identity::startNo, core, storage.snapshots(), context),
                         new NodeGrpcService(
                                 self.toString(),
                                 version(),

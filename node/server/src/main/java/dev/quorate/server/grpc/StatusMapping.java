@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.model.NodeId;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Code;
@@ -134,6 +135,10 @@ public final class StatusMapping {
 
     public static Status foundingRefused(String because) {
         return status(refused("No cluster was founded: " + because + "."), "CHANGE_REFUSED", Map.of());
+    }
+
+    public static Status snapshotRefused(NodeId node, String because) {
+        return status(refused("Node " + node + " refused: " + because + "."), "CHANGE_REFUSED", Map.of());
     }
 
     public static Status of(Denial denial) {

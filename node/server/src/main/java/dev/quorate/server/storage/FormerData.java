@@ -32,6 +32,9 @@ public final class FormerData {
     /** Names the folder while files move, so that a start after a crash completes the move. */
     private static final String MARK = "moving-aside";
 
+    /** The folder with a node's parts of snapshots. */
+    public static final String SNAPSHOTS = "snapshots";
+
     private static final String OWN_FILES = "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + SalvageFile.NAME
             + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + "," + JoinedFile.SETTINGS.fileName() + ","
             + JoinedFile.VOTES.fileName() + "}";
@@ -51,6 +54,11 @@ public final class FormerData {
     }
 
     private FormerData() {}
+
+    /** The files and folders by which a directory belongs to a node. */
+    public static List<Path> filesOfNode(Path directory) throws IOException {
+        return Files.isDirectory(directory) ? list(directory, OWN_FILES) : List.of();
+    }
 
     /** Call with the storage closed. */
     public static void moveAside(Path directory, NodeId node, Fate fate) throws IOException {
@@ -73,7 +81,10 @@ public final class FormerData {
         }
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
             Path folder = DataDirectory.create(directory.resolve(Files.readString(mark)));
-            for (Path file : list(directory, OWN_FILES)) {
+            List<Path> files = new ArrayList<>(filesOfNode(directory));
+            // They share the runs, so deleting the former data without them would free nothing.
+            files.addAll(list(directory, SNAPSHOTS));
+            for (Path file : files) {
                 Files.move(file, folder.resolve(file.getFileName()));
             }
             sync(folder);
@@ -95,11 +106,7 @@ public final class FormerData {
     public static long bytes(Path directory, Fate fate) throws IOException {
         long bytes = 0;
         for (Path folder : folders(directory, fate)) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                bytes += files.filter(Files::isRegularFile)
-                        .mapToLong(file -> file.toFile().length())
-                        .sum();
-            }
+            bytes += FileTree.sum(FileTree.sizes(folder));
         }
         return bytes;
     }
@@ -108,15 +115,11 @@ public final class FormerData {
     public static boolean delete(Path directory, Fate fate) {
         try {
             for (Path folder : folders(directory, fate)) {
-                try (Stream<Path> files = Files.walk(folder)) {
-                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
+                FileTree.delete(folder);
                 LOG.info("deleted {}", folder);
             }
             return true;
-        } catch (IOException | UncheckedIOException failed) {
+        } catch (IOException failed) {
             LOG.warn("cannot delete the former data in {}: {}", directory, failed.toString());
             return false;
         }

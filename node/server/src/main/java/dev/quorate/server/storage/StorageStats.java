@@ -35,7 +35,7 @@ public record StorageStats(
 
     /**
      * @param liveBytes an estimate of what records and tables would take after a compaction
-     * @param inUseBytes all files, with the log and the spare file, but without the unfinished outputs of merges
+     * @param inUseBytes all files, with the log, the spare file and the snapshots, but without the unfinished outputs of merges
      * @param spareBytes the spare file, and the pages that are set aside in the main file
      */
     public record FileUsage(long liveBytes, long inUseBytes, long logBytes, long spareBytes, int runs) {}

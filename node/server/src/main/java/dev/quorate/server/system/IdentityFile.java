@@ -94,6 +94,20 @@ public final class IdentityFile implements BootSource {
         }
     }
 
+    /** For a restored directory. Its first start has a greater number than {@code startNo}. */
+    public static void create(Path dir, String clusterId, NodeId node, String uuid, long startNo) throws IOException {
+        write(dir.resolve(NAME), new Identity(clusterId, node.toString(), uuid, startNo, 0));
+    }
+
+    public static boolean isOf(Path dir, String clusterId, NodeId node) throws IOException, IdentityException {
+        Path file = dir.resolve(NAME);
+        if (!Files.exists(file)) {
+            return false;
+        }
+        Identity found = read(file);
+        return found.clusterId().equals(clusterId) && found.node().equals(node.toString());
+    }
+
     /** Refuses a directory of another cluster or node, before anything is written to it. */
     public static void check(Path dir, String clusterId, NodeId node) throws IdentityException {
         Path file = dir.resolve(NAME);
@@ -111,7 +125,7 @@ public final class IdentityFile implements BootSource {
         if (!found.clusterId().equals(clusterId)) {
             throw new IdentityException(file.getParent() + " has the data of cluster " + found.clusterId()
                     + ", and the configuration is for cluster " + clusterId
-                    + ": set storage.dir to this cluster's directory, or to an empty one");
+                    + ": set storage.dir to this cluster's directory, or to an empty one. A directory that 'kvnode restore' has filled needs a configuration with 'join'");
         }
         if (!found.node().equals(node.toString())) {
             throw new IdentityException(file.getParent() + " has the data of node " + found.node()

@@ -97,8 +97,12 @@ public enum JoinedFile {
             }
         }
         String uuid = UUID.randomUUID().toString();
-        DurableFile.write(file, (uuid + "\n").getBytes(StandardCharsets.UTF_8));
+        writeUuid(dir, uuid);
         return uuid;
+    }
+
+    public static void writeUuid(Path dir, String uuid) throws IOException {
+        DurableFile.write(dir.resolve(UUID_NAME), (uuid + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     static String checksum(byte[] content) {

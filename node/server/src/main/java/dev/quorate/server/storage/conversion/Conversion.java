@@ -295,6 +295,9 @@ public final class Conversion implements MergeAdvisor {
     }
 
     private long replaceFile() throws IOException {
+        if (!tables.tryToBeginCopy()) {
+            return PERIOD_NANOS;
+        }
         try {
             if (new TablesCopy(tables).replaceFile(this::pause)) {
                 report.finished();
@@ -312,6 +315,8 @@ public final class Conversion implements MergeAdvisor {
                     "the disk has no room for a smaller copy of {}; the node tries again: {}",
                     tables.file(),
                     failure.getMessage());
+        } finally {
+            tables.endCopy();
         }
         return RETRY_NANOS;
     }

@@ -78,6 +78,8 @@ final class Flusher {
 
         record ForgetLostTables() implements Task {}
 
+        record BetweenFlushes(Runnable work) implements Task {}
+
         record CloseCleanly(long lastLsn, List<TableMutation> changes) implements Task {}
     }
 
@@ -156,6 +158,11 @@ final class Flusher {
         queue.add(new Task.ForgetLostTables());
     }
 
+    /** Runs the work on the flusher's thread, after the flushes that wait now. */
+    void betweenFlushes(Runnable work) {
+        queue.add(new Task.BetweenFlushes(work));
+    }
+
     /** After every table: stores the changes, and that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
     CompletionStage<Void> closeCleanly(long lastLsn, List<TableMutation> changes) {
         queue.add(new Task.CloseCleanly(lastLsn, changes));
@@ -186,6 +193,8 @@ final class Flusher {
                     mark.done().complete(null);
                 } else if (task instanceof Task.ForgetLostTables) {
                     untilThereIsRoom(tables::forgetLostTables);
+                } else if (task instanceof Task.BetweenFlushes between) {
+                    between.work().run();
                 } else if (task instanceof Task.CloseCleanly last) {
                     untilThereIsRoom(() -> tables.commitClosedCleanly(last.changes(), last.lastLsn()));
                     closed.complete(null);

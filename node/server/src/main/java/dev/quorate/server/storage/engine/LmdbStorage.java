@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.engine;
 
+import dev.quorate.server.storage.snapshot.Snapshots;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -130,6 +131,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 "1 while puts are refused for lack of disk space",
                 () -> room.shortage() == null ? 0 : 1);
         shared.space.publish(metrics);
+        shared.snapshots.publish(metrics);
         metrics.gauge("storage_reusable_bytes", "Free space within LMDB's file", tables.sizes()::reusableBytes);
         metrics.gauge("storage_free_disk_bytes", "Free space on the disk", disk::freeBytes);
         metrics.gauge("storage_disk_bytes", "Size of the disk", disk::totalBytes);
@@ -442,6 +444,10 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     /** Begins to merge all that is committed by now. {@link #stats} shows the compaction until its end. */
     public void compact() {
         shared.space.compact();
+    }
+
+    public Snapshots snapshots() {
+        return shared.snapshots;
     }
 
     /** On the loop. The memory tables are those of this loop. */

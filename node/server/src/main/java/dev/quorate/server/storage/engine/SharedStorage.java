@@ -1,5 +1,7 @@
 package dev.quorate.server.storage.engine;
 
+import dev.quorate.server.storage.snapshot.Snapshots;
+import dev.quorate.server.storage.lmdb.LmdbReader;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.StorageFailedException;
@@ -80,6 +82,7 @@ final class SharedStorage {
     final Merger merger;
     final Conversion conversion;
     final SpaceKeeper space;
+    final Snapshots snapshots;
     final DamagedRuns damagedRuns;
     final Set<Table> lostTables;
     final Reads reads;
@@ -174,7 +177,9 @@ final class SharedStorage {
             flusher.setFirstSpaceAside();
             room.look();
             this.space = new SpaceKeeper(config, disk, tables, log, room, merger, new FlushesOfLoops(), this::fatal);
+            this.snapshots = new Snapshots(tables, disk, room, new FlushesOfLoops());
             space.start();
+            snapshots.start();
             flusher.start();
             tables.runs().suspect(salvage.damagedRuns());
             merger.start();
@@ -334,7 +339,17 @@ final class SharedStorage {
         }
     }
 
-    private final class FlushesOfLoops implements SpaceKeeper.Flushes {
+    private final class FlushesOfLoops implements Snapshots.LogFlushes {
+        @Override
+        public long appendedLsn() {
+            return log.appendedLsn();
+        }
+
+        @Override
+        public void betweenFlushes(Runnable task) {
+            flusher.betweenFlushes(task);
+        }
+
         @Override
         public long flushedLsn() {
             return flushedLsn;
@@ -348,6 +363,7 @@ final class SharedStorage {
 
     /** Ends the threads, and releases the directory if they end in time. */
     void close(long timeoutMillis) throws IOException, InterruptedException {
+        boolean copyEnded = snapshots.close(timeoutMillis);
         diskWatcher.close();
         space.close();
         flusher.halt();
@@ -355,7 +371,8 @@ final class SharedStorage {
         merger.stop();
         damagedRuns.close();
         boolean logClosed = log.close(timeoutMillis);
-        boolean readersGone = tables.close(timeoutMillis, reads.close());
+        List<LmdbReader> readers = reads.close();
+        boolean readersGone = copyEnded && tables.close(timeoutMillis, readers);
         if (logClosed && readersGone) {
             lock.close();
         } else {

@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.lmdb;
 
+import java.util.concurrent.Semaphore;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.ShardEntries;
@@ -68,6 +69,7 @@ public final class LmdbTables {
     @SuppressWarnings("UnusedVariable") // Native code refers to it.
     private LmdbDamage.@Nullable AssertionHandler assertionHandler;
 
+    private final Semaphore copies = new Semaphore(1);
     private volatile boolean severalLoops;
 
     // Written under this. Without the lock, only a read that RunStore.awaitReaders waits for may use it.
@@ -260,6 +262,15 @@ public final class LmdbTables {
 
     MainEnvironment newEnvironment(Path directory) throws IOException {
         return new MainEnvironment(directory, mapBytes, readAhead && PageCache.holds(usedBytes()));
+    }
+
+    /** A {@link TablesCopy} closes the environment that {@link PinnedTables} read, so only one of them runs at a time. Call {@link #endCopy} if this is true. */
+    public boolean tryToBeginCopy() {
+        return copies.tryAcquire();
+    }
+
+    public void endCopy() {
+        copies.release();
     }
 
     /** The observer runs under the lock of these tables, also for changes whose transaction then fails. */

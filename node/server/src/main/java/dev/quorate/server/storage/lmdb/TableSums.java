@@ -107,6 +107,13 @@ public final class TableSums {
         present.putAll(sums);
     }
 
+    /** Those that the file holds; empty if it has no sound ones. */
+    Map<Table, Long> stored(MainEnvironment main, Txn<ByteBuffer> txn) {
+        ByteBuffer entry = main.facts.get(txn, key);
+        StoredSums stored = entry == null ? null : StoredSums.decode(Bytes.copyOf(entry));
+        return stored == null ? Map.of() : stored.sums();
+    }
+
     /** As of the last commit. */
     Map<Table, Long> known() {
         return committed;

@@ -191,7 +191,7 @@ public final class SpaceKeeper implements MergeAdvisor {
                 tables.sizes().liveMainBytes()
                         + Math.min(liveRunBytes, runFileBytes(root))
                         + runs.valueGarbage().liveFileBytes(),
-                tables.sizes().mainFileBytes() + root.fileBytes() + logBytes + spareBytes,
+                tables.sizes().mainFileBytes() + root.fileBytes() + logBytes + spareBytes + room.snapshotBytes(),
                 logBytes,
                 spareBytes + tables.sizes().setAsideBytes(),
                 root.runCount());

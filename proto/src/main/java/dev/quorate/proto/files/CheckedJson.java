@@ -1,9 +1,8 @@
-package dev.quorate.cli.backup;
+package dev.quorate.proto.files;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import dev.quorate.cli.terminal.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A message as a JSON file whose last member is the SHA-256 of all lines before it. A byte order mark and CRLF, which a transfer may add, do not count. */
-final class CheckedJson {
+public final class CheckedJson {
     /** Enough for the parts of 10 TiB. */
     private static final int MOST_BYTES = 96 << 20;
 
@@ -23,15 +22,14 @@ final class CheckedJson {
 
     private CheckedJson() {}
 
-    static void write(Path file, Message message) throws IOException {
+    public static byte[] bytesOf(Message message) throws IOException {
         String json = JsonFormat.printer().print(message);
         String lines = json.substring(0, json.lastIndexOf('}')).stripTrailing() + ",\n";
-        DurableFiles.replace(
-                file, (lines + "  \"sha256\": \"" + sha256(lines) + "\"\n}\n").getBytes(StandardCharsets.UTF_8));
+        return (lines + "  \"sha256\": \"" + sha256(lines) + "\"\n}\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Skips members that later releases have added. */
-    static <B extends Message.Builder> B read(Path file, B message) throws IOException {
+    public static <B extends Message.Builder> B read(Path file, B message) throws IOException {
         if (Files.size(file) > MOST_BYTES) {
             throw new IOException(file + " has " + Files.size(file) + " bytes, more than the limit of " + MOST_BYTES);
         }
@@ -53,11 +51,11 @@ final class CheckedJson {
         return message;
     }
 
-    static String sha256(String text) {
+    public static String sha256(String text) {
         return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    static MessageDigest newDigest() {
+    public static MessageDigest newDigest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {

@@ -1,4 +1,4 @@
-package dev.quorate.cli.backup;
+package dev.quorate.proto.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CheckedJsonTest {
     private static final Manifest MANIFEST = Manifest.newBuilder()
-            .setFormat(Backup.FORMAT)
+            .setFormat("quorate.backup.v1")
             .addParts(Part.newBuilder().setSha256("ab").setFileBytes(7))
             .build();
 
@@ -24,7 +24,7 @@ class CheckedJsonTest {
     @Test
     void everyFlippedBitAndEveryTruncationIsFound() throws IOException {
         Path file = folder.resolve("backup.json");
-        CheckedJson.write(file, MANIFEST);
+        Files.write(file, CheckedJson.bytesOf(MANIFEST));
         byte[] intact = Files.readAllBytes(file);
         for (int bit = 0; bit < 8 * intact.length; bit++) {
             byte[] flipped = intact.clone();
@@ -40,7 +40,7 @@ class CheckedJsonTest {
     @Test
     void byteOrderMarkAndLineEndsOfWindowsDoNotCount() throws IOException {
         Path file = folder.resolve("backup.json");
-        CheckedJson.write(file, MANIFEST);
+        Files.write(file, CheckedJson.bytesOf(MANIFEST));
         Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n") + " \r\n");
         assertThat(CheckedJson.read(file, Manifest.newBuilder()).build()).isEqualTo(MANIFEST);
     }

@@ -1,0 +1,102 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeAddresses;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingEdit;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
+import dev.quorate.core.ring.StagedReplicas;
+import dev.quorate.core.ring.UserSource;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.WriteBatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * The first ring of a cluster that is restored from a snapshot. Each node computes it from the same input, so none needs a vote or an admission. Nodes of
+ * different releases may do that, so a change of the result needs a new format of the plan. Pure functions.
+ */
+public final class RestoredRing {
+    /**
+     * Where a member is restored.
+     *
+     * @param uuid of its new data directory
+     */
+    public record NewHome(String uuid, NodeAddresses addresses) {}
+
+    private RestoredRing() {}
+
+    /** The ring among the entries of a copied table META; empty if the node has never stored one. */
+    public static Optional<RingState> storedIn(List<Storage.Entry> meta) {
+        return RingKeeper.storedIn(meta);
+    }
+
+    /**
+     * @param taken the ring of the snapshot
+     * @param homes of exactly the members of its table, also those without a part
+     * @throws IllegalArgumentException with words for the operator
+     */
+    public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes) {
+        List<NodeId> members = taken.table().members().stream().map(Member::id).toList();
+        Check.argument(
+                members.size() == homes.size() && homes.keySet().containsAll(members),
+                "the snapshot has the members %s, and the plan %s",
+                members,
+                homes.keySet());
+        // Counters need epochs above all that the parts hold, and cursors a ring that no feed has had (rules.md B6).
+        RingEdit edit = taken.edit().newGeneration();
+        for (NodeEntry entry : taken.active()) {
+            NewHome home = homes.get(entry.id());
+            edit.node(home == null ? entry.with(NodeStatus.LEFT) : moved(entry, home));
+        }
+        taken.staged().keySet().forEach(edit::unstage);
+        BucketCatalog buckets = FeedRestarts.restarted(taken.buckets(), taken.version(), bucket -> true);
+        // The restored cluster must reach no other, and must order or give up no machine (rules.md B8).
+        return edit.buckets(VersionRanges.restored(buckets, taken.allows(Feature.DROPPED_VERSIONS)))
+                .links(taken.linksEver().stream().map(ClusterLink::removed).toList())
+                .users(taken.users().withSource(UserSource.OWN))
+                .scaling(switchedOff(taken.scaling()))
+                .replacements(taken.replacements().withAwaited(List.of()))
+                .stage(StagedReplicas.NONE)
+                .paused(false)
+                .build();
+    }
+
+    private static NodeEntry moved(NodeEntry entry, NewHome home) {
+        NodeAddresses addresses = home.addresses();
+        String problem = addresses.problem();
+        Check.argument(problem == null, "%s: the %s", entry.id(), problem);
+        return new NodeEntry(
+                entry.placement(), home.uuid(), addresses.client(), addresses.peer(), addresses.admin(), entry.status());
+    }
+
+    private static ScalingSettings switchedOff(ScalingSettings former) {
+        return new ScalingSettings(
+                former.least(),
+                0,
+                former.capacity(),
+                former.targetPercent(),
+                former.joinAfter(),
+                former.leaveAfter(),
+                0,
+                0,
+                Duration.ZERO);
+    }
+
+    /**
+     * What a member's part, or its empty disk, needs before the first start. No voter has voted in the new generation, so each knows its votes, and none
+     * keeps a ring that the former cluster may have gone on with (rules.md B5).
+     */
+    public static WriteBatch changes(RingState restored) {
+        return Acceptor.withoutVotes(RingKeeper.storing(restored));
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorate.server.grpc.admin;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeAddresses;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.topology.RestoredRing;
+import dev.quorate.proto.backup.v1.RestorePlan;
+import dev.quorate.proto.backup.v1.SnapshotList;
+import dev.quorate.proto.backup.v1.SnapshotMember;
+import dev.quorate.proto.files.CheckedJson;
+import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.storage.snapshot.PartFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads the two files of a restore: the plan that {@code kvctl snapshot plan} has written, and the list of a part. */
+public final class RestoreFiles {
+    private static final String PLAN_FORMAT = "quorate.restore.v1";
+    private static final int LEAST_KEY_BYTES = 32;
+
+    /**
+     * A plan.
+     *
+     * @param cluster of the restored cluster, with its first ring; {@link ClusterSettings#of(NodeId, RingState)} gives those of a member
+     * @param withParts the members that do not start empty
+     */
+    public record PlannedCluster(
+            String snapshotName, String snapshotId, ClusterSettings cluster, List<NodeId> withParts) {}
+
+    /** A list. */
+    public record ListedPart(
+            Path list, String snapshotName, String snapshotId, NodeId node, long startNumber, PartFiles files) {}
+
+    private RestoreFiles() {}
+
+    public static PlannedCluster plan(Path file) throws IOException {
+        RestorePlan plan = CheckedJson.read(file, RestorePlan.newBuilder()).build();
+        if (!plan.getFormat().equals(PLAN_FORMAT)) {
+            throw new IOException(file + " has the format '" + plan.getFormat() + "', and a plan has " + PLAN_FORMAT
+                    + ". Next: name the file that 'kvctl snapshot plan' of this release has written");
+        }
+        try {
+            return new PlannedCluster(
+                    plan.getSnapshotName(),
+                    plan.getSnapshotId(),
+                    restored(plan),
+                    plan.getMembersList().stream()
+                            .filter(SnapshotMember::getHasPart)
+                            .map(member -> NodeId.parse(member.getNode()))
+                            .toList());
+        } catch (IllegalArgumentException unusable) {
+            throw new IOException(
+                    file + " cannot be used: " + unusable.getMessage()
+                            + ". Next: write a new plan, or install the release that took the snapshot",
+                    unusable);
+        }
+    }
+
+    private static ClusterSettings restored(RestorePlan plan) {
+        ClusterSettings taken = SnapshotCodec.settings(plan.getSettings());
+        if (!isUuid(plan.getClusterId())
+                || plan.getClusterId().equals(taken.clusterId())
+                || plan.getClusterKey().size() < LEAST_KEY_BYTES
+                || !plan.getMembersList().stream().allMatch(member -> isUuid(member.getDisk()))) {
+            throw new IllegalArgumentException("it lacks a new id or key of the cluster, or the id of a disk");
+        }
+        SortedMap<NodeId, RestoredRing.NewHome> homes = new TreeMap<>();
+        for (SnapshotMember member : plan.getMembersList()) {
+            homes.put(
+                    NodeId.parse(member.getNode()),
+                    new RestoredRing.NewHome(
+                            member.getDisk(),
+                            new NodeAddresses(
+                                    member.getClientAddress(), member.getPeerAddress(), member.getAdminAddress())));
+        }
+        return new ClusterSettings(
+                taken.node(),
+                RestoredRing.of(taken.ring(), homes),
+                plan.getClusterId(),
+                taken.clusterNumber(),
+                taken.clusterName(),
+                taken.hashSeed(),
+                ProtoValues.copyOf(plan.getClusterKey()),
+                taken.buckets(),
+                taken.replication());
+    }
+
+    private static boolean isUuid(String text) {
+        return text.matches("[0-9a-f-]{36}");
+    }
+
+    public static ListedPart part(Path file) throws IOException {
+        SnapshotList list = SnapshotCodec.readList(file);
+        try {
+            return new ListedPart(
+                    file,
+                    list.getSnapshot().getName(),
+                    list.getSnapshot().getId(),
+                    NodeId.parse(list.getNode()),
+                    list.getStartNumber(),
+                    SnapshotCodec.files(list));
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException(file + " is malformed: " + malformed.getMessage(), malformed);
+        }
+    }
+}
