@@ -80,10 +80,11 @@ final class Acceptor {
                 });
     }
 
-    /** Adds the memory of a voter that is sure to have promised and accepted nothing. */
-    static WriteBatch withoutVotes(WriteBatch batch) {
-        return batch.andPut(Table.META, PROMISED, bytes(Ballot.NONE, Bytes.owning(new byte[] {SURE})))
-                .andDelete(Table.META, ACCEPTED);
+    /** Adds the memory of a voter that has accepted the first ring of a new generation, under a ballot below all that proposers make there. */
+    static WriteBatch havingAccepted(RingState ring, WriteBatch batch) {
+        Ballot lowest = new Ballot(ring.version().generation(), 0, 0);
+        return batch.andPut(Table.META, PROMISED, bytes(lowest, Bytes.owning(new byte[] {SURE})))
+                .andPut(Table.META, ACCEPTED, bytes(lowest, RingCodec.encode(ring)));
     }
 
     /** Whether the voter abstains because it may have lost its memory. */

@@ -93,10 +93,10 @@ public final class RestoredRing {
     }
 
     /**
-     * What a member's part, or its empty disk, needs before the first start. No voter has voted in the new generation, so each knows its votes, and none
+     * What a member's part, or its empty disk, needs before the first start. All voters begin as if they had accepted the restored ring, and none
      * keeps a ring that the former cluster may have gone on with (rules.md B5).
      */
     public static WriteBatch changes(RingState restored) {
-        return Acceptor.withoutVotes(RingKeeper.storing(restored));
+        return Acceptor.havingAccepted(restored, RingKeeper.storing(restored));
     }
 }

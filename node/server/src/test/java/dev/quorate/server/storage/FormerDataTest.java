@@ -40,6 +40,18 @@ class FormerDataTest {
     }
 
     @Test
+    void snapshotsGoWithTheDataWhoseRunsTheyShare() throws IOException {
+        Path part = Files.createDirectories(directory.resolve("snapshots/friday"));
+        Files.createLink(part.resolve("1.run"), directory.resolve("lmdb/data.mdb"));
+
+        FormerData.moveAside(directory, NODE, FormerData.Fate.REPLACED);
+
+        assertThat(directory.resolve("replaced-n4/snapshots/friday/1.run")).exists();
+        assertThat(FormerData.bytes(directory, FormerData.Fate.REPLACED))
+                .isEqualTo("records".length() + "settings".length());
+    }
+
+    @Test
     void theDataOfANodeThatLeftGoesAtOnceIfItsSuccessorNeedsTheRoom() throws IOException {
         FormerData.moveAside(directory, NODE, FormerData.Fate.REPLACED);
         fill();
