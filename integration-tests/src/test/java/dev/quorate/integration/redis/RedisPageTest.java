@@ -53,6 +53,8 @@ final class RedisPageTest {
             case KEYS -> "Keys";
             case ALL_KEYS -> "All keys, with `--independent-keys`";
             case HASHES -> "Hashes";
+            case SORTED_SETS -> "Sorted sets";
+            case LISTS -> "Lists";
             case TRANSACTIONS -> "Transactions";
             case SCRIPTS -> "Scripts";
             case CONNECTION -> "Connection and server";

@@ -19,12 +19,14 @@ public enum Command {
     GETEX(Group.STRINGS, -2, oneKey(StringCommands::getEx)),
     GETDEL(Group.STRINGS, 2, oneKey(StringCommands::getDel)),
     GETSET(Group.STRINGS, 3, oneKey(StringCommands::getSet)),
+    GETRANGE(Group.STRINGS, 4, oneKey(StringCommands::getRange)),
     SET(Group.STRINGS, -3, oneKey(StringCommands::set)),
     SETNX(Group.STRINGS, 3, oneKey(StringCommands::setNx)),
     SETEX(Group.STRINGS, 4, oneKey(StringCommands.setExpiring(ExpiryForm.EX))),
     PSETEX(Group.STRINGS, 4, oneKey(StringCommands.setExpiring(ExpiryForm.PX))),
     MGET(Group.STRINGS, -2, request -> eachKey(request, StringCommands::stringOrNil, Reply.Array::new)),
     MSET(Group.STRINGS, -3, StringCommands::multiSet),
+    MSETNX(Group.STRINGS, -3, StringCommands::multiSetNx),
     STRLEN(Group.STRINGS, 2, oneKey(StringCommands::length)),
     INCR(Group.STRINGS, 2, oneKey((request, key) -> StringCommands.add(1, key))),
     INCRBY(Group.STRINGS, 3, oneKey(StringCommands::incrementBy)),
@@ -54,10 +56,27 @@ public enum Command {
     HGET(Group.HASHES, 3, oneKey((request, key) -> Reply.of(key.hash().get(request.get(2))))),
     HMGET(Group.HASHES, -3, oneKey(HashCommands::multiGet)),
     HGETALL(Group.HASHES, 2, oneKey(HashCommands::getAll)),
+    HKEYS(Group.HASHES, 2, oneKey(HashCommands::names)),
+    HVALS(Group.HASHES, 2, oneKey(HashCommands::values)),
+    HSCAN(Group.HASHES, -3, oneKey(HashCommands::scan)),
     HDEL(Group.HASHES, -3, oneKey(HashCommands::delete)),
-    HEXISTS(Group.HASHES, 3, oneKey((request, key) -> Reply.of(key.hash().containsKey(request.get(2))))),
+    HEXISTS(Group.HASHES, 3, oneKey((request, key) -> Reply.of(key.hash().has(request.get(2))))),
     HLEN(Group.HASHES, 2, oneKey((request, key) -> Reply.of(key.hash().size()))),
     HINCRBY(Group.HASHES, 4, oneKey(HashCommands::incrementBy)),
+
+    ZADD(Group.SORTED_SETS, -4, SortedSetCommands::add),
+    ZREM(Group.SORTED_SETS, -3, oneKey(SortedSetCommands::remove)),
+    ZSCORE(Group.SORTED_SETS, 3, oneKey(SortedSetCommands::score)),
+    ZCARD(Group.SORTED_SETS, 2, oneKey((request, key) -> Reply.of(key.sortedSet().size()))),
+    ZCOUNT(Group.SORTED_SETS, 4, oneKey(SortedSetCommands::count)),
+    ZRANGE(Group.SORTED_SETS, -4, request -> SortedSetCommands.range(request, /* reversed= */ false)),
+    ZREVRANGE(Group.SORTED_SETS, -4, request -> SortedSetCommands.range(request, /* reversed= */ true)),
+    ZREMRANGEBYSCORE(Group.SORTED_SETS, 4, oneKey(SortedSetCommands::removeByScore)),
+    ZREMRANGEBYRANK(Group.SORTED_SETS, 4, oneKey(SortedSetCommands::removeByRank)),
+
+    LPUSH(Group.LISTS, -3, oneKey(ListCommands::push)),
+    LINDEX(Group.LISTS, 3, oneKey(ListCommands::index)),
+    LTRIM(Group.LISTS, 4, oneKey(ListCommands::trim)),
 
     MULTI(Group.TRANSACTIONS, 1),
     EXEC(Group.TRANSACTIONS, 1),
@@ -87,6 +106,8 @@ public enum Command {
         /** These need {@code --independent-keys}. */
         ALL_KEYS,
         HASHES,
+        SORTED_SETS,
+        LISTS,
         TRANSACTIONS,
         SCRIPTS,
         CONNECTION
@@ -175,7 +196,7 @@ public enum Command {
     }
 
     private static Function<List<Bytes>, Plan> oneKey(OnKey command) {
-        return request -> Plan.of(new Plan.Part(request.get(1), key -> command.apply(request, key), false));
+        return request -> Plan.onKey(request.get(1), key -> command.apply(request, key));
     }
 
     private static Plan eachKey(List<Bytes> request, Operation operation, Function<List<Reply>, Reply> answer) {

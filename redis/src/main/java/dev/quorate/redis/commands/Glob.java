@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A pattern of {@code SCAN} and {@code KEYS}, with {@code *}, {@code ?}, classes and backslashes as in Redis. After a mismatch only the latest star takes
+ * A pattern of {@code SCAN}, {@code HSCAN} and {@code KEYS}, with {@code *}, {@code ?}, classes and backslashes as in Redis. After a mismatch only the latest star takes
  * one more byte, so a match costs at most the square of the key's length, however many stars there are.
  */
 public final class Glob {
@@ -29,6 +29,10 @@ public final class Glob {
                     "the pattern has " + pattern.length() + " bytes, more than the limit of " + LONGEST_BYTES);
         }
         this.pattern = pattern;
+    }
+
+    int length() {
+        return pattern.length();
     }
 
     /** The matcher takes up to a hundred times the memory of the pattern, so a scan that waits must not keep one. */

@@ -1,10 +1,9 @@
 package dev.quorate.redis.commands;
 
 import dev.quorate.redis.protocol.Bytes;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +23,13 @@ public final class KeyState {
     private final int recordLimitBytes;
     private final long nowMillis;
 
-    /** Null if the key is absent, or if {@link #fields} holds its value. */
+    /** Null if the key is absent, or if {@link #content} holds its value. */
     private @Nullable Bytes stored;
 
-    /** A hash, once a command has looked into it. Drafts share the map until they change it. */
-    private @Nullable Map<Bytes, Bytes> fields;
+    /** Once a command has looked into the value. Drafts share it until they change it. */
+    private @Nullable Content<?> content;
 
-    private boolean ownsFields;
-    private int hashBytes;
+    private boolean ownsContent;
     private long expiryMillis;
     private boolean changed;
 
@@ -55,8 +53,7 @@ public final class KeyState {
     /** A copy that has not changed yet. This state must not be changed afterwards. */
     public KeyState draft() {
         KeyState draft = new KeyState(keyBytes, stored, expiryMillis, nowMillis, recordLimitBytes);
-        draft.fields = fields;
-        draft.hashBytes = hashBytes;
+        draft.content = content;
         return draft;
     }
 
@@ -67,7 +64,7 @@ public final class KeyState {
 
     /** What the bucket has to hold; null if the key is absent. */
     public @Nullable Bytes stored() {
-        return fields == null ? stored : ValueFormat.ofHash(fields);
+        return content == null ? stored : content.stored();
     }
 
     public long expiryMillis() {
@@ -79,12 +76,12 @@ public final class KeyState {
     }
 
     boolean exists() {
-        return stored != null || fields != null;
+        return stored != null || content != null;
     }
 
     ValueFormat.Type type() {
-        if (fields != null) {
-            return ValueFormat.Type.HASH;
+        if (content != null) {
+            return content.type();
         }
         return stored == null ? ValueFormat.Type.NONE : ValueFormat.typeOf(stored);
     }
@@ -101,56 +98,49 @@ public final class KeyState {
         Bytes next = ValueFormat.ofString(string);
         requireRoom(next.length());
         stored = next;
-        fields = null;
+        content = null;
         changed = true;
     }
 
-    /** Empty if the key is absent. The caller must not change the map. */
-    Map<Bytes, Bytes> hash() {
-        require(ValueFormat.Type.HASH);
-        if (stored != null) {
-            fields = ValueFormat.hash(stored);
-            ownsFields = true;
-            hashBytes = stored.length();
-            stored = null;
-        }
-        return fields == null ? Collections.emptyMap() : fields;
+    /** Empty if the key is absent, as are the next two. */
+    HashContent hash() {
+        return decoded(ValueFormat.Type.HASH, HashContent::new) instanceof HashContent hash ? hash : new HashContent();
     }
 
-    /** @return whether the field is new */
-    boolean setField(Bytes name, Bytes value) {
-        Bytes former = hash().get(name);
-        int before = fields == null ? ValueFormat.HEADER_BYTES : hashBytes;
-        int after = before + (former == null ? ValueFormat.fieldBytes(name, value) : value.length() - former.length());
-        requireRoom(after);
-        ownFields().put(name, value);
-        hashBytes = after;
-        changed = true;
-        return former == null;
+    SortedSetContent sortedSet() {
+        return decoded(ValueFormat.Type.ZSET, SortedSetContent::new) instanceof SortedSetContent set
+                ? set
+                : new SortedSetContent();
     }
 
-    /** The key goes with its last field. */
-    boolean deleteField(Bytes name) {
-        Bytes former = hash().get(name);
-        if (former == null) {
-            return false;
+    ListContent list() {
+        return decoded(ValueFormat.Type.LIST, ListContent::new) instanceof ListContent list ? list : new ListContent();
+    }
+
+    /**
+     * Changes or creates a hash, sorted set or list, and keeps the expiry. The key goes with its last element.
+     *
+     * @param view one of the three methods above
+     */
+    <C extends Content<C>> void change(Function<KeyState, C> view, Consumer<C> edit) {
+        C seen = view.apply(this);
+        C own = ownsContent ? seen : seen.copy();
+        edit.accept(own);
+        if (own.size() == 0) {
+            delete();
+            return;
         }
-        if (hash().size() == 1) {
-            return delete();
-        }
-        int after = hashBytes - ValueFormat.fieldBytes(name, former);
-        requireRoom(after);
-        ownFields().remove(name);
-        hashBytes = after;
+        requireRoom(own.storedBytes());
+        content = own;
+        ownsContent = true;
         changed = true;
-        return true;
     }
 
     /** @return whether the key existed */
     boolean delete() {
         boolean existed = exists();
         stored = null;
-        fields = null;
+        content = null;
         expiryMillis = NEVER;
         changed |= existed;
         return existed;
@@ -185,15 +175,21 @@ public final class KeyState {
     }
 
     private int valueBytes() {
-        return stored == null ? hashBytes : stored.length();
+        if (content != null) {
+            return content.storedBytes();
+        }
+        return stored == null ? 0 : stored.length();
     }
 
-    private Map<Bytes, Bytes> ownFields() {
-        if (fields == null || !ownsFields) {
-            fields = new LinkedHashMap<>(hash());
-            ownsFields = true;
+    /** Null if the key is absent. */
+    private @Nullable Content<?> decoded(ValueFormat.Type wanted, Function<Bytes, Content<?>> decoder) {
+        require(wanted);
+        if (stored != null) {
+            content = decoder.apply(stored);
+            ownsContent = true;
+            stored = null;
         }
-        return fields;
+        return content;
     }
 
     private void require(ValueFormat.Type wanted) {

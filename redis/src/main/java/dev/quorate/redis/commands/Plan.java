@@ -41,6 +41,10 @@ public record Plan(List<Part> parts, Function<List<Reply>, Reply> answer) {
         return new Plan(List.of(part), replies -> replies.get(0));
     }
 
+    static Plan onKey(Bytes key, Operation operation) {
+        return of(new Part(key, operation, false));
+    }
+
     /** Answers with an array of the replies of the commands. */
     public static Plan transaction(List<Plan> commands) {
         List<Part> parts = new ArrayList<>();

@@ -26,19 +26,36 @@ public record ScanQuery(
     private static final int SMALLEST_COUNT = 100;
 
     public static ScanQuery of(List<Bytes> request) {
-        long cursor = request.get(1).asNumber().orElse(-1);
+        return withOptions(cursor(request.get(1)), request.subList(2, request.size()));
+    }
+
+    static long cursor(Bytes argument) {
+        long cursor = argument.asNumber().orElse(-1);
         if (cursor >>> CURSOR_BITS != 0) {
             throw new CommandError("ERR invalid cursor");
         }
+        return cursor;
+    }
+
+    /** From the options of {@code HSCAN}, which are those of {@code SCAN} without a type. */
+    static @Nullable Glob patternOfFields(List<Bytes> options) {
+        ScanQuery query = withOptions(0, options);
+        if (query.type != null) {
+            throw CommandError.syntax();
+        }
+        return query.pattern;
+    }
+
+    private static ScanQuery withOptions(long cursor, List<Bytes> options) {
         long count = SMALLEST_COUNT;
         Bytes pattern = null;
         String type = null;
-        for (int i = 2; i < request.size(); i += 2) {
-            if (i + 1 == request.size()) {
+        for (int i = 0; i < options.size(); i += 2) {
+            if (i + 1 == options.size()) {
                 throw CommandError.syntax();
             }
-            Bytes value = request.get(i + 1);
-            switch (request.get(i).asWord()) {
+            Bytes value = options.get(i + 1);
+            switch (options.get(i).asWord()) {
                 case "count" -> count = CommandError.number(value);
                 case "match" -> pattern = value;
                 case "type" -> type = value.asWord();

@@ -3,6 +3,7 @@ package dev.quorate.redis.commands;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -15,7 +16,22 @@ final class StringCommands {
     }
 
     static Reply stringOrNil(KeyState key) {
-        return key.type() == ValueFormat.Type.HASH ? Reply.NIL : Reply.of(key.string());
+        return switch (key.type()) {
+            case HASH, ZSET, LIST -> Reply.NIL;
+            case NONE, STRING, UNKNOWN -> Reply.of(key.string());
+        };
+    }
+
+    /** Unlike the ranges of lists, one that ends before the string begins has its first byte. */
+    static Reply getRange(List<Bytes> request, KeyState key) {
+        long start = CommandError.number(request.get(2));
+        long end = CommandError.number(request.get(3));
+        Bytes value = key.string();
+        if (value == null || (start < 0 && start > end)) {
+            return Reply.of(Bytes.EMPTY);
+        }
+        Ranks range = Ranks.of(start, Math.max(end, -value.length()), value.length());
+        return Reply.of(Bytes.wrap(Arrays.copyOfRange(value.array(), range.first(), range.endExclusive())));
     }
 
     static Reply getEx(List<Bytes> request, KeyState key) {
@@ -58,11 +74,7 @@ final class StringCommands {
     }
 
     static Reply setNx(List<Bytes> request, KeyState key) {
-        boolean absent = !key.exists();
-        if (absent) {
-            replace(request.get(2), key);
-        }
-        return Reply.of(absent);
+        return setIfAbsent(request.get(2), key);
     }
 
     static Command.OnKey setExpiring(ExpiryForm form) {
@@ -84,6 +96,22 @@ final class StringCommands {
             parts.add(new Plan.Part(request.get(i), key -> replace(value, key), false));
         }
         return new Plan(parts, replies -> Reply.OK);
+    }
+
+    /** Locks rely on its atomicity, so {@code --independent-keys} does not allow several keys. */
+    static Plan multiSetNx(List<Bytes> request) {
+        if (request.size() % 2 == 0) {
+            return Plan.of(CommandError.arity("msetnx").reply());
+        }
+        for (int i = 3; i < request.size(); i += 2) {
+            if (!request.get(i).equals(request.get(1))) {
+                throw new Refusal(
+                        Refusal.Kind.SEVERAL_KEYS,
+                        "MSETNX with several keys",
+                        "MSETNX may have only one key, even with --independent-keys; nothing was written");
+            }
+        }
+        return Plan.onKey(request.get(1), key -> setIfAbsent(request.get(request.size() - 1), key));
     }
 
     static Reply length(List<Bytes> request, KeyState key) {
@@ -116,6 +144,14 @@ final class StringCommands {
         } catch (ArithmeticException overflow) {
             throw new CommandError("ERR increment or decrement would overflow");
         }
+    }
+
+    private static Reply setIfAbsent(Bytes value, KeyState key) {
+        boolean absent = !key.exists();
+        if (absent) {
+            replace(value, key);
+        }
+        return Reply.of(absent);
     }
 
     private static Reply replace(Bytes value, KeyState key) {

@@ -2,6 +2,7 @@ package dev.quorate.redis.protocol;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The two versions of the protocol, and how each encodes a reply. Requests are the same in both. */
@@ -28,6 +29,8 @@ public enum Protocol {
             int count = pairs.elements().size();
             line(this == RESP2 ? '*' : '%', this == RESP2 ? count : count / 2, out);
             pairs.elements().forEach(element -> encode(element, out));
+        } else if (reply instanceof Reply.Scored scored) {
+            scored(scored.elements(), out);
         } else if (reply instanceof Reply.Verbatim text) {
             verbatim(text.format() + ':', text.bytes(), out);
         } else if (reply instanceof Reply.Members members) {
@@ -39,6 +42,16 @@ public enum Protocol {
             line('$', -1, out);
         } else {
             line('_', "", out);
+        }
+    }
+
+    private void scored(List<Reply> elements, Consumer<byte[]> out) {
+        line('*', this == RESP2 ? elements.size() : elements.size() / 2, out);
+        for (int i = 0; i < elements.size(); i++) {
+            if (this == RESP3 && i % 2 == 0) {
+                line('*', 2, out);
+            }
+            encode(elements.get(i), out);
         }
     }
 

@@ -30,6 +30,10 @@ public sealed interface Reply {
         return bytes == null ? NIL : new Bulk(bytes);
     }
 
+    static Reply real(double number) {
+        return new Numeral(',', NumberText.ofReply(number));
+    }
+
     static Reply bulk(String text) {
         return new Bulk(Bytes.utf8(text));
     }
@@ -103,7 +107,7 @@ public sealed interface Reply {
         }
     }
 
-    /** A script's double, of the type {@code ,} in RESP3, or its big number, of the type {@code (}. RESP2 sends a bulk string. */
+    /** A double, of the type {@code ,} in RESP3, or a script's big number, of the type {@code (}. RESP2 sends a bulk string. */
     record Numeral(char type, String text) implements Reply {
         public Numeral {
             text = oneLine(text);
@@ -133,6 +137,14 @@ public sealed interface Reply {
 
     /** A map, with names and values in turn. RESP2 sends it as an array. */
     record Pairs(List<Reply> elements) implements Reply {
+        @Override
+        public long weightBytes() {
+            return weightOf(elements);
+        }
+    }
+
+    /** Members and their scores in turn. RESP3 sends an array of two for each member; RESP2 and scripts get one flat array. */
+    record Scored(List<Reply> elements) implements Reply {
         @Override
         public long weightBytes() {
             return weightOf(elements);

@@ -66,9 +66,9 @@ final class KeyCalls implements Interpreter.Calls {
             }
             Reply reply = part.operation().replyTo(state);
             replies.add(reply);
-            // MGET can name one key thousands of times, and HMGET one field. A whole hash has the limit of a record.
+            // MGET can name one key thousands of times, and HMGET one field. Other replies have at most one record.
             weightBytes += reply.weightBytes();
-            if (command != Command.HGETALL && weightBytes > RequestDecoder.MOST_BYTES) {
+            if ((command == Command.MGET || command == Command.HMGET) && weightBytes > RequestDecoder.MOST_BYTES) {
                 throw Refusal.limit(
                         "the size of a reply in a script",
                         "the reply to " + command.title() + " in the script takes at least " + weightBytes

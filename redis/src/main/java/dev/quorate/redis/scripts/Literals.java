@@ -51,6 +51,10 @@ final class Literals {
             table(array.elements());
         } else if (reply instanceof Reply.Pairs pairs) {
             table(pairs.elements());
+        } else if (reply instanceof Reply.Scored scored) {
+            table(scored.elements());
+        } else if (reply instanceof Reply.Numeral numeral) {
+            string(Bytes.latin1(numeral.text()));
         } else {
             throw new IllegalArgumentException("no command of a script answers with " + reply.getClass());
         }

@@ -71,7 +71,7 @@ final class ScriptResult {
             return new Reply.Status(untilNul(text()));
         }
         if (lua.pushField(table, "double") == LUA_TNUMBER) {
-            return new Reply.Numeral(',', NumberText.ofReply(lua.number(-1)));
+            return Reply.real(lua.number(-1));
         }
         if (lua.pushField(table, "big_number") == LUA_TSTRING) {
             return new Reply.Numeral('(', text());

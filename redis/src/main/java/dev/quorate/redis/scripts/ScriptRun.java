@@ -1,5 +1,6 @@
 package dev.quorate.redis.scripts;
 
+import dev.quorate.redis.protocol.NumberText;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TNUMBER;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TSTRING;
 

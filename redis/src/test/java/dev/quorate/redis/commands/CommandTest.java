@@ -92,6 +92,106 @@ class CommandTest {
         assertThat(key.stored().length()).isEqualTo(39);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ZADD k 1 a 2 b, ZREM k c, false",
+        "ZADD k 1 a 2 b, ZREMRANGEBYSCORE k -inf (1, false",
+        "ZADD k 1 a 2 b, ZREMRANGEBYRANK k 0 -3, false",
+        "ZADD k 1 a 2 b, ZADD k 3 c x d, false",
+        "ZADD k 1 a 2 b, ZRANGE k 0 -1, false",
+        "LPUSH k a b, LTRIM k 0 4, false",
+        "HSET k a 1, HDEL k b, false",
+        "SET k 1, MSETNX k 2, false",
+        "DEL k, ZREMRANGEBYSCORE k -inf +inf, false",
+        "DEL k, LTRIM k 1 0, false",
+        "ZADD k 1 a 2 b, ZADD k 1 a, true",
+        "ZADD k 1 a 2 b, ZREM k a, true",
+        "ZADD k 1 a 2 b, ZREMRANGEBYSCORE k -inf 1, true",
+        "ZADD k 1 a 2 b, ZREMRANGEBYRANK k 0 -1, true",
+        "LPUSH k a b, LTRIM k 0 0, true"
+    })
+    void aRemovalThatRemovesNothingIsNoChange(String first, String command, boolean changes) {
+        run(first);
+        run(command);
+        assertThat(key.changed()).isEqualTo(changes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ZADD k 1 a, ZREM k a b",
+        "ZADD k 1 a, ZREMRANGEBYSCORE k 1 1",
+        "ZADD k 1 a, ZREMRANGEBYRANK k 0 0",
+        "LPUSH k a, LTRIM k 1 0"
+    })
+    void aKeyGoesWithItsLastElementAndLeavesNoExpiry(String add, String remove) {
+        run(add);
+        run("EXPIRE k 5");
+        run(add);
+        assertThat(run("TTL k")).isEqualTo(":5");
+
+        run(remove);
+        assertThat(key.stored()).isNull();
+        run(add);
+        assertThat(run("TTL k")).isEqualTo(":-1");
+    }
+
+    @Test
+    void aRefusedDraftLeavesTheSortedSetAsItWas() {
+        run("ZADD k 1 a 2 b");
+        assertThatThrownBy(() -> run("ZADD k 3 a 4 c")).hasMessageContaining("49 bytes, more than the limit of 40");
+
+        assertThat(run("ZRANGE k 0 -1 WITHSCORES")).isEqualTo("[$a, $1, $b, $2]");
+        run("ZREM k a");
+        run("ZADD k 5 b 0 12345");
+        assertThat(key.stored().length()).isEqualTo(39);
+    }
+
+    @Test
+    void aRefusedDraftLeavesTheListAsItWas() {
+        run("LPUSH k a b c d e f");
+        assertThatThrownBy(() -> run("LPUSH k g")).hasMessageContaining("45 bytes, more than the limit of 40");
+
+        assertThat(run("LINDEX k 0")).isEqualTo("$f");
+        run("LTRIM k 1 -2");
+        assertThat(run("LPUSH k 123456")).isEqualTo(":5");
+        assertThat(key.stored().length()).isEqualTo(39);
+    }
+
+    /** Symfony passes a score to PEXPIREAT, and async-ratelimiter counts microseconds. */
+    @ParameterizedTest
+    @CsvSource({"1798761600123, 1798761600123", "1.798761600123456e15, 1798761600123456", "1.10, 1.1", "-0, 0", "+INF, inf"})
+    void aWholeScoreHasAllItsDigits(String sent, String shown) {
+        run("ZADD k " + sent + " a");
+        assertThat(run("ZSCORE k a")).isEqualTo("$" + shown);
+    }
+
+    /** When they are planned, so that no key of a transaction is written. */
+    @ParameterizedTest
+    @CsvSource({
+        "ZADD k nx 1 a, ZADD with NX, ERR",
+        "ZADD k INCR 1 a, ZADD with INCR, ERR",
+        "zrange k 0 1 WITHSCORES byscore, ZRANGE with BYSCORE, ERR",
+        "ZRANGE k 0 1 REV, ZRANGE with REV, ERR",
+        "MSETNX a 1 b 2, MSETNX with several keys, CROSSSLOT"
+    })
+    void otherOptionsAreRefusedByName(String command, String logged, String code) {
+        List<Bytes> request = Wire.request(command);
+        assertThatThrownBy(() -> Command.of(request).plan(request)).isInstanceOfSatisfying(Refusal.class, refusal -> {
+            assertThat(Wire.shown(refusal.reply())).startsWith("-" + code).endsWith("nothing was written");
+            assertThat(refusal.subject()).isEqualTo(logged);
+        });
+    }
+
+    @Test
+    void aLongPatternIsRefusedForAHashWithLongNames() {
+        key = KeyState.withoutKey(NOW);
+        run("HSET k " + "a".repeat(1 << 16) + " 1 b 2");
+
+        assertThat(run("HSCAN k 0 MATCH b" + "*".repeat(1000))).isEqualTo("[$0, [$b, $2]]");
+        assertThatThrownBy(() -> run("HSCAN k 0 MATCH *" + "a".repeat(2000) + "b"))
+                .hasMessageContaining("2002 bytes, more than the limit of 1023");
+    }
+
     @Test
     void anExpiryIsAtMostTenYearsAhead() {
         assertThat(run("SET k v EX 315360000")).isEqualTo("+OK");
@@ -109,7 +209,7 @@ class CommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "lpush k v, unknown command 'lpush', LPUSH",
+        "lpop k, unknown command 'lpop', LPOP",
         "client list, unknown subcommand 'list', CLIENT LIST",
         "script|load a b, unknown command 'script|load', SCRIPT LOAD",
         "s3cret, unknown command 's3cret', no name of a command"

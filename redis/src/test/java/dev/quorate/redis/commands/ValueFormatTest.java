@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.redis.protocol.Bytes;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,11 +48,60 @@ class ValueFormatTest {
         assertThat(ValueFormat.hash(stored)).containsExactlyEntriesOf(fields);
     }
 
+    @Test
+    void aSortedSetIsItsMembersByScoreAndThenByBytes() {
+        List<ScoredMember> members = List.of(
+                new ScoredMember(Double.NEGATIVE_INFINITY, Bytes.utf8("z")),
+                new ScoredMember(-0.0, Bytes.EMPTY),
+                new ScoredMember(1.5, Bytes.utf8("a")),
+                new ScoredMember(1.5, hex("ff00")));
+        Bytes stored = hex(MARKER + "7a fff0000000000000 00000001 7a 0000000000000000 00000000"
+                + " 3ff8000000000000 00000001 61 3ff8000000000000 00000002 ff00");
+        SortedSetContent set = new SortedSetContent();
+        List.of(3, 1, 2, 0).forEach(rank -> set.put(members.get(rank)));
+
+        assertThat(set.stored()).isEqualTo(stored);
+        assertThat(set.storedBytes()).isEqualTo(stored.length());
+        assertThat(ValueFormat.typeOf(stored)).isEqualTo(ValueFormat.Type.ZSET);
+        assertThat(ValueFormat.sortedSet(stored)).isEqualTo(members);
+    }
+
+    @Test
+    void aListIsItsElementsFromTheHeadWithTheirLengths() {
+        List<Bytes> elements = List.of(Bytes.utf8("12"), Bytes.EMPTY, hex("00ff"), Bytes.utf8("12"));
+        Bytes stored = hex(MARKER + "6c 00000002 3132 00000000 00000002 00ff 00000002 3132");
+
+        assertThat(ValueFormat.ofList(elements)).isEqualTo(stored);
+        assertThat(ValueFormat.typeOf(stored)).isEqualTo(ValueFormat.Type.LIST);
+        assertThat(ValueFormat.list(stored)).isEqualTo(elements);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "no member, 7a",
+        "half a score, 7a 00000000",
+        "no name, 7a 3ff8000000000000",
+        "no number, 7a 7ff8000000000000 00000000",
+        "the negative zero, 7a 8000000000000000 00000000",
+        "descending scores, 7a 3ff8000000000000 00000001 61 0000000000000000 00000001 62",
+        "descending names, 7a 3ff8000000000000 00000001 62 3ff8000000000000 00000001 61",
+        "one name twice, 7a 0000000000000000 00000001 61 3ff8000000000000 00000001 61",
+        "no element, 6c",
+        "half an element, 6c 00000002 61"
+    })
+    void aDamagedSortedSetOrListIsRefused(String damage, String afterMarker) {
+        KeyState key = new KeyState(1, hex(MARKER + afterMarker), KeyState.NEVER, 0, 100);
+
+        assertThatThrownBy(afterMarker.startsWith("7a") ? key::sortedSet : key::list, damage)
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining("no format");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "",
-                "7a",
+                "78",
                 "68",
                 "68 00000001 61",
                 "68 7fffffff",

@@ -185,7 +185,7 @@ class SandboxTest {
                 "pcall(table.sort, {1, 2}, refused)"
             })
     void theFirstRefusalIsTheReplyHoweverItIsCaught(String catching) {
-        String script = "local function onward() redis.call('lpush') end local function refused() %s end " + catching
+        String script = "local function onward() redis.call('rpush') end local function refused() %s end " + catching
                 + " onward()";
 
         assertThat(key.refusal(script.formatted("redis.pcall('get', 'other')"))).contains("only the one key");

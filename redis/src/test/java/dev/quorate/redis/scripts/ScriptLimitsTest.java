@@ -184,6 +184,7 @@ class ScriptLimitsTest {
         assertThat(key.call(Stream.concat(Stream.of("HSET", "k"), fields).toArray(String[]::new)))
                 .isEqualTo(":70000");
         assertThat(key.eval("return #redis.call('hgetall', KEYS[1])")).isEqualTo(":140000");
+        assertThat(key.eval("return #redis.call('hscan', KEYS[1], 0)[2]")).isEqualTo(":140000");
     }
 
     /** Four workers with a copy each would exhaust a small heap. */

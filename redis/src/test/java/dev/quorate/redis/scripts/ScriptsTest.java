@@ -77,7 +77,7 @@ class ScriptsTest {
     void aScriptHasOnlyItsOneKeyAndThePureCommands() {
         assertThat(key.refusal("redis.pcall('get', 'other')")).startsWith("-CROSSSLOT");
         assertThat(key.refusal("pcall(redis.call, 'del', KEYS[1], 'other')")).startsWith("-CROSSSLOT");
-        assertThat(key.refusal("redis.pcall('lpush', KEYS[1], 1)")).contains("unknown command 'lpush'");
+        assertThat(key.refusal("redis.pcall('rpush', KEYS[1], 1)")).contains("unknown command 'rpush'");
         assertThat(key.refusal("redis.pcall('eval', 'return 1', 0)")).contains("EVAL in a script");
         assertThat(key.refusal("redis.pcall('flushall')")).contains("FLUSHALL in a script");
         assertThatThrownBy(() -> key.call("EVAL", "return 1", "2", "k", "other"))

@@ -24,7 +24,7 @@ class GatewayScriptsTest {
     @ValueSource(
             strings = {
                 "redis.pcall('get', 'other')",
-                "redis.pcall('lpush', KEYS[1], 1)",
+                "redis.pcall('rpush', KEYS[1], 1)",
                 "pcall(function() return cjson end)",
                 "pcall(string.rep, 'x', 2^30)",
                 "pcall(function() while true do end end)",

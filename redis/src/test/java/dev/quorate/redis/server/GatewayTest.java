@@ -122,7 +122,7 @@ class GatewayTest {
                 .containsExactly("-NOSCRIPT No matching script. Please use EVAL.", "$" + digest, ":2");
 
         assertThat(client.call("EVAL INCR,k;GET,other;GET,k 1 k")).startsWith("-CROSSSLOT");
-        assertThat(client.call("EVAL INCR,k;LPUSH,k,1;GET,k 1 k")).startsWith("-ERR unknown command 'LPUSH'");
+        assertThat(client.call("EVAL INCR,k;RPUSH,k,1;GET,k 1 k")).startsWith("-ERR unknown command 'RPUSH'");
         assertThat(client.call("EVAL INCR,k 2 k other")).startsWith("-CROSSSLOT");
         assertThat(client.call("EVAL INCR,k;HLEN,k 1 k")).startsWith("-WRONGTYPE");
         assertThat(client.call("GET k")).isEqualTo("$3");

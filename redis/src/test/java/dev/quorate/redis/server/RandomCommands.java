@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Seeded commands on three keys, right and wrong. Expiries are so far apart that no reply depends on how fast a test runs. It leaves out what the gateway
+ * Seeded commands on five keys, right and wrong. Expiries are so far apart that no reply depends on how fast a test runs. It leaves out what the gateway
  * refuses, and what Valkey has changed since Redis 7.2.
  */
 final class RandomCommands {
@@ -29,6 +29,7 @@ final class RandomCommands {
             "GETEX key NX",
             "GETDEL key",
             "GETSET key value",
+            "GETRANGE key rank rank",
             "SET key value",
             "SET key value option",
             "SET key value option option",
@@ -40,6 +41,9 @@ final class RandomCommands {
             "MGET key key key",
             "MSET key value key value",
             "MSET key value key",
+            "MSETNX key value",
+            "MSETNX a value a value",
+            "MSETNX a value a",
             "STRLEN key",
             "INCR key",
             "INCRBY key value",
@@ -68,6 +72,11 @@ final class RandomCommands {
             "HGET key field",
             "HMGET key field field",
             "HGETALL key",
+            "HKEYS key",
+            "HVALS key",
+            "HSCAN key 0",
+            "HSCAN key 7 COUNT 1 MATCH pattern",
+            "HSCAN key x",
             "HDEL key field field",
             "HEXISTS key field",
             "HLEN key",
@@ -79,6 +88,34 @@ final class RandomCommands {
             "GET",
             "HSET key field",
             "INCR key value");
+
+    /** They mostly use keys of their own, which would otherwise be replaced before they have many members. */
+    private static final List<String> ON_COLLECTIONS = List.of(
+            "ZADD zset score member",
+            "ZADD zset score member score member",
+            "ZADD zset score member score member score member",
+            "ZADD zset score member score",
+            "ZREM zset member member",
+            "ZSCORE zset member",
+            "ZCARD zset",
+            "ZCOUNT zset bound bound",
+            "ZRANGE zset rank rank",
+            "ZRANGE zset rank rank WITHSCORES",
+            "ZRANGE zset 0 -1 WITHSCORES",
+            "ZRANGE zset rank rank x",
+            "ZREVRANGE zset rank rank",
+            "ZREVRANGE zset rank rank WITHSCORES",
+            "ZREMRANGEBYSCORE zset bound bound",
+            "ZREMRANGEBYRANK zset rank rank",
+            "LPUSH list value",
+            "LPUSH list value value value",
+            "LINDEX list rank",
+            "LINDEX list rank",
+            "LTRIM list rank rank",
+            "EXPIRE zset life NX",
+            "TTL zset",
+            "TYPE list",
+            "MGET zset list");
 
     private static final List<String> OTHERS = List.of(
             "MULTI",
@@ -130,14 +167,41 @@ final class RandomCommands {
 
     String next() {
         String form = inTransaction
-                ? random.nextInt(5) == 0 ? any("EXEC", "EXEC", "EXEC", "DISCARD") : any(QUEUEABLE)
-                : any(random.nextInt(6) == 0 ? OTHERS : QUEUEABLE);
+                ? random.nextInt(5) == 0 ? any("EXEC", "EXEC", "EXEC", "DISCARD") : queueable()
+                : random.nextInt(6) == 0 ? any(OTHERS) : queueable();
         inTransaction = form.equals("MULTI") || (inTransaction && !form.equals("EXEC") && !form.equals("DISCARD"));
         return Stream.of(form.split(" ")).map(this::filled).collect(Collectors.joining(" "));
     }
 
+    /** A command that a script with the one key {@code k} may call. Its reply does not depend on the clock. */
+    String nextInScript() {
+        return Stream.of(Stream.generate(this::queueable)
+                        .filter(form -> !form.matches("(P?TTL|MSETNX a) .*"))
+                        .findFirst()
+                        .orElseThrow()
+                        .split(" "))
+                .map(word -> word.matches("key|zset|list") ? "k" : filled(word))
+                .collect(Collectors.joining(" "));
+    }
+
+    private String queueable() {
+        return any(random.nextInt(5) < 2 ? ON_COLLECTIONS : QUEUEABLE);
+    }
+
     private String filled(String word) {
         return switch (word) {
+            case "zset" -> random.nextInt(5) == 0 ? filled("key") : "z";
+            case "list" -> random.nextInt(5) == 0 ? filled("key") : "l";
+            case "member" -> any("a", "ab", "b", "", "10", "9", "\u00ff");
+            case "score" ->
+                random.nextInt(12) == 0
+                        ? any("", "x", "nan", "1e999", "1e-999", "1d", "1e", ".", "(1", "--1")
+                        : any("0", "-0", "1", "1", "+2", "-1.5", ".1", "3.", "1E3", "1798761600123456", "1e22", "1.5e-7", "inf", "-Infinity");
+            case "bound" -> any("", "", "(") + (random.nextInt(3) == 0 ? any("-inf", "+inf") : filled("score"));
+            case "rank" ->
+                random.nextInt(12) == 0
+                        ? any("x", "1.0", "9223372036854775807", "-9223372036854775808")
+                        : any("0", "0", "1", "2", "5", "99", "-1", "-1", "-2", "-4", "-99");
             case "key" -> any("a", "ab", "b\u00ff]");
             case "field" -> any("f", "g", "", "\u0000");
             case "value" ->
@@ -171,7 +235,7 @@ final class RandomCommands {
             case "second" -> time(moment(), "1");
             case "milli" -> time(1000 * moment(), "1");
             case "database" -> any("0", "1", "2", "-1", "x");
-            case "type" -> any("string", "HASH", "list");
+            case "type" -> any("string", "HASH", "list", "zset", "set");
             case "mode" -> any("sync", "ASYNC", "x", "sync x");
             case "pattern" ->
                 Stream.generate(() -> any("*", "*", "?", "a", "b", "[", "]", "[a-b]", "[^a]", "\\"))

@@ -17,7 +17,7 @@ class RefusalLogTest {
 
     @Test
     void eachKindIsLoggedAtOnceAndThenOnceAMinute() {
-        for (String command : List.of("LPUSH", "SADD", "WATCH")) {
+        for (String command : List.of("RPUSH", "SADD", "WATCH")) {
             log.record(new Refusal(Refusal.Kind.UNSUPPORTED, command, "a text with a key"));
         }
         log.record(new Refusal(Refusal.Kind.DISK_FULL, "STORAGE_FULL", "a text with a key"));
@@ -28,7 +28,7 @@ class RefusalLogTest {
 
         assertThat(lines)
                 .containsExactly(
-                        "warning: 1 request failed because the gateway does not serve the command: LPUSH",
+                        "warning: 1 request failed because the gateway does not serve the command: RPUSH",
                         "warning: 1 request failed because a node's disk is full: STORAGE_FULL",
                         "warning: 2 requests failed because the gateway does not serve the command: SADD (1), WATCH (1)",
                         "warning: 1 request failed because the gateway does not serve the command: a????b");

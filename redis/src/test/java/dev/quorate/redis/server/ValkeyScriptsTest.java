@@ -8,6 +8,8 @@ import dev.quorate.redis.Wire;
 import dev.quorate.redis.protocol.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
@@ -45,6 +47,9 @@ class ValkeyScriptsTest {
             return {redis.call('set', KEYS[1], 'a', 'nx', 'px', 1e8), redis.call('set', KEYS[1], 'b', 'nx'), redis.call('mget', KEYS[1], KEYS[1])}
             redis.call('hset', KEYS[1], 'a', 0.5) return {redis.call('hgetall', KEYS[1]), redis.call('hmget', KEYS[1], 'b', 'a'), redis.call('pttl', KEYS[1])}
             redis.call('set', KEYS[1], '9007199254740993') return {redis.call('incrby', KEYS[1], 0), redis.call('get', KEYS[1])}
+            redis.call('zadd', KEYS[1], 1e15 + 1, 'a', ARGV[2], 'b') return {redis.call('zrevrange', KEYS[1], 0, -1, 'withscores'), type(redis.call('zscore', KEYS[1], 'b')), redis.call('zscore', KEYS[1], 'c')}
+            redis.call('zadd', KEYS[1], redis.call('time')[1] * 1000 + 1e8, 'a') return redis.call('pexpireat', KEYS[1], redis.call('zrange', KEYS[1], 0, 0, 'withscores')[2])
+            redis.call('lpush', KEYS[1], 1798761600.123456, 2) return {redis.call('lindex', KEYS[1], -1), redis.call('lindex', KEYS[1], 2), redis.call('ltrim', KEYS[1], 0, 0)}
             local time = redis.call('time') return {#time, type(time[1]), #time[1], type(time[2])}
             redis.call('set', KEYS[1], 'a') return redis.call('incr', KEYS[1])
             redis.call('set', KEYS[1], 'a') return redis.pcall('hlen', KEYS[1])
@@ -116,6 +121,26 @@ class ValkeyScriptsTest {
         }));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void seededCommandsGiveAScriptTheRepliesOfValkey(int protocol) {
+        ours.call("HELLO " + protocol);
+        theirs.call("HELLO " + protocol);
+        String script = "local reply = redis.pcall(unpack(ARGV)) return {type(reply), reply}";
+        forEachSeed(20, seed -> {
+            RandomCommands random = new RandomCommands(seed);
+            List<String> sent = new ArrayList<>();
+            for (int i = 0; i < 300; i++) {
+                // Few commands replace a value of another type.
+                String line = i % 10 == 0 ? "DEL k" : random.nextInScript();
+                sent.add(line);
+                assertThat(eval(ours, script, line.split(" ", -1)))
+                        .as("the reply to the last of %s", sent.subList(i - i % 10, i + 1))
+                        .isEqualTo(eval(theirs, script, line.split(" ", -1)));
+            }
+        });
+    }
+
     @Test
     void fractionsHaveTheDigitsOfValkey() {
         String script =
@@ -160,7 +185,9 @@ class ValkeyScriptsTest {
         client.sendRaw(Wire.encoded(Stream.concat(Stream.of("EVAL", script, "1", "k"), Stream.of(arguments))
                 .map(Bytes::latin1)
                 .toList()));
-        // Redis 7.2 names the script's digest in an error, and Valkey 9 does not.
-        return client.reply().replaceFirst(" script: \\p{XDigit}{40}, on ", " script: on ");
+        // Redis 7.2 names the script's digest in an error, and itself, and Valkey 9 does not.
+        return client.reply()
+                .replaceFirst(" script: \\p{XDigit}{40}, on ", " script: on ")
+                .replace("calling Redis command", "calling command");
     }
 }

@@ -1,14 +1,14 @@
-package dev.quorate.redis.scripts;
+package dev.quorate.redis.protocol;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.stream.IntStream;
 
 /**
- * Writes a Lua number as Redis 7.2 does when a script passes it to a command. Rate limiters store such texts. The digits are those of Loitsch's algorithm
+ * Writes a double as Redis 7.2 does, in a reply or when a script passes it to a command. Rate limiters store such texts. The digits are those of Loitsch's algorithm
  * Grisu2: they read back as the same number, but are not always the fewest that do, so neither Java's nor the shortest form would give the same bytes.
  */
-final class NumberText {
+public final class NumberText {
     /** The number {@code significand × 2^exponent}, with an unsigned significand. */
     private record Binary(long significand, int exponent) {
         Binary normalized() {
@@ -32,7 +32,7 @@ final class NumberText {
 
     private NumberText() {}
 
-    static String ofArgument(double number) {
+    public static String ofArgument(double number) {
         if (number == Math.rint(number) && Math.abs(number) <= 0x1p62) {
             return Long.toString((long) number);
         }
@@ -43,8 +43,8 @@ final class NumberText {
         return sign + layout(digits(Math.abs(number)));
     }
 
-    /** For the result {@code {double=...}}. */
-    static String ofReply(double number) {
+    /** For a score, and for a script's result {@code {double=...}}. */
+    public static String ofReply(double number) {
         if (Double.isNaN(number)) {
             return "nan";
         }
