@@ -182,6 +182,14 @@ public enum Command {
         return planner != null;
     }
 
+    /** Whether it takes any number of keys, and serves each by itself. */
+    public boolean isBulk() {
+        return switch (this) {
+            case MGET, MSET, DEL, UNLINK, EXISTS -> true;
+            default -> false;
+        };
+    }
+
     /** @throws Refusal for a key that no bucket can hold */
     public Plan plan(List<Bytes> request) {
         return requireNonNull(planner, "the command is not pure").apply(request);

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Reply {
     Reply OK = new Status("OK");
     Reply NIL = new Nil();
+    Reply ZERO = new Int(0);
+    Reply ONE = new Int(1);
 
     /** What an element takes beside its content, which is more on the heap than on the wire. */
     int ELEMENT_BYTES = 32;
@@ -23,7 +25,7 @@ public sealed interface Reply {
 
     /** 1 or 0. */
     static Reply of(boolean yes) {
-        return new Int(yes ? 1 : 0);
+        return yes ? ONE : ZERO;
     }
 
     static Reply of(@Nullable Bytes bytes) {

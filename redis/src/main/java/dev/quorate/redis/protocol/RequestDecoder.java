@@ -16,17 +16,10 @@ import org.jspecify.annotations.Nullable;
  * bytes are skipped, and the connection stays usable.
  */
 public final class RequestDecoder {
-    /** Of a request as it is sent. */
-    public static final int MOST_BYTES = 4 << 20;
-
     private static final int MOST_BYTES_BEFORE_AUTH = 4 << 10;
     private static final int MOST_ARGUMENTS_BEFORE_AUTH = 10;
 
-    /** The command's name counts too. */
-    public static final int MOST_ARGUMENTS = 10_000;
-
-    /** What an argument takes on the heap beside its content. */
-    private static final int ARGUMENT_BYTES = 48;
+    private static final int USUAL_ARGUMENTS = 10;
 
     /** Redis takes a longer bulk string for a broken stream, too. */
     private static final long LONGEST_BULK = 512 << 20;
@@ -65,19 +58,22 @@ public final class RequestDecoder {
         BROKEN
     }
 
+    private final SizeLimit limit;
     private final LongPredicate reserve;
     private final byte[] line = new byte[LONGEST_LINE];
     private int lineLength;
     private Stage stage = Stage.COUNT;
     private List<Bytes> arguments = List.of();
     private byte[] argument = Bytes.EMPTY.array();
+    private long argumentCount;
     private long argumentsLeft;
     private int bytesLeft;
     private long wireBytes;
     private boolean skipping;
 
     /** @param reserve is asked for the memory of each argument, in bytes, before that is allocated */
-    public RequestDecoder(LongPredicate reserve) {
+    public RequestDecoder(SizeLimit limit, LongPredicate reserve) {
+        this.limit = limit;
         this.reserve = reserve;
     }
 
@@ -153,16 +149,16 @@ public final class RequestDecoder {
             return null;
         }
         stage = Stage.LENGTH;
+        argumentCount = count;
         argumentsLeft = count;
         wireBytes = headerBytes;
         skipping = false;
-        arguments = new ArrayList<>();
+        // A transaction keeps the list of each command, and most have two or three arguments.
+        arguments = new ArrayList<>((int) Math.min(count, USUAL_ARGUMENTS));
         if (!authenticated && count > MOST_ARGUMENTS_BEFORE_AUTH) {
             return malformed("unauthenticated multibulk length");
         }
-        return count <= MOST_ARGUMENTS
-                ? null
-                : oversized("the command has " + count + " arguments, more than the limit of " + MOST_ARGUMENTS);
+        return checkSize();
     }
 
     private @Nullable Event length(long length, int headerBytes, boolean authenticated) {
@@ -175,14 +171,17 @@ public final class RequestDecoder {
         if (!authenticated && wireBytes > MOST_BYTES_BEFORE_AUTH) {
             return malformed("unauthenticated bulk length");
         }
-        return skipping || wireBytes <= MOST_BYTES
-                ? null
-                : oversized("the command has at least " + wireBytes + " bytes, more than the limit of " + MOST_BYTES);
+        if (skipping) {
+            return null;
+        }
+        return limit.bulkBytes() > 0 && length > SizeLimit.MOST_BYTES
+                ? oversized("an argument has " + length + " bytes, more than the limit of " + SizeLimit.MOST_BYTES)
+                : checkSize();
     }
 
     private @Nullable Event allocate() {
         if (!skipping) {
-            if (!reserve.test((long) bytesLeft + ARGUMENT_BYTES)) {
+            if (!reserve.test((long) bytesLeft + SizeLimit.ARGUMENT_BYTES)) {
                 return Wait.FOR_MEMORY;
             }
             argument = new byte[bytesLeft];
@@ -223,6 +222,11 @@ public final class RequestDecoder {
         Request request = new Request(arguments, (int) wireBytes);
         arguments = List.of();
         return request;
+    }
+
+    private @Nullable Event checkSize() {
+        String excess = limit.excess(wireBytes, argumentCount);
+        return excess == null ? null : oversized("the command " + excess);
     }
 
     private Event oversized(String cause) {

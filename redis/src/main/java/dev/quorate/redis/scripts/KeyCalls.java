@@ -7,7 +7,7 @@ import dev.quorate.redis.commands.Plan;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
-import dev.quorate.redis.protocol.RequestDecoder;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,11 +68,11 @@ final class KeyCalls implements Interpreter.Calls {
             replies.add(reply);
             // MGET can name one key thousands of times, and HMGET one field. Other replies have at most one record.
             weightBytes += reply.weightBytes();
-            if ((command == Command.MGET || command == Command.HMGET) && weightBytes > RequestDecoder.MOST_BYTES) {
+            if ((command == Command.MGET || command == Command.HMGET) && weightBytes > SizeLimit.MOST_BYTES) {
                 throw Refusal.limit(
                         "the size of a reply in a script",
                         "the reply to " + command.title() + " in the script takes at least " + weightBytes
-                                + " bytes, more than the limit of " + RequestDecoder.MOST_BYTES);
+                                + " bytes, more than the limit of " + SizeLimit.MOST_BYTES);
             }
         }
         return plan.answer().apply(replies);

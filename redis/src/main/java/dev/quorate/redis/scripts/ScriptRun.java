@@ -7,7 +7,7 @@ import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TSTRING;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
-import dev.quorate.redis.protocol.RequestDecoder;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -161,11 +161,11 @@ final class ScriptRun {
             }
             // Lua holds a string once, however often it is passed.
             requestBytes += lua.length(index);
-            if (requestBytes > RequestDecoder.MOST_BYTES) {
+            if (requestBytes > SizeLimit.MOST_BYTES) {
                 throw Refusal.limit(
                         "the size of a command in a script",
                         "a command of the script has at least " + requestBytes + " bytes, more than the limit of "
-                                + RequestDecoder.MOST_BYTES);
+                                + SizeLimit.MOST_BYTES);
             }
             request.add(lua.string(index));
         }

@@ -1,5 +1,6 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.redis.protocol.SizeLimit;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -20,4 +21,9 @@ public record GatewaySettings(
         Duration deadline,
         @Nullable Passwords passwords,
         @Nullable ServerTls tls,
-        Capacity capacity) {}
+        Capacity capacity) {
+
+    SizeLimit sizeLimit() {
+        return independentKeys ? new SizeLimit(capacity.bulkBytes()) : SizeLimit.ORDINARY;
+    }
+}

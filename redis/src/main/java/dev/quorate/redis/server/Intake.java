@@ -23,7 +23,7 @@ final class Intake {
 
     private static final int MOST_JOBS_BEFORE_AUTH = 16;
 
-    /** What a job takes on the heap beside its arguments, and each of its tasks. For a short command, that is several times as much as they do. */
+    /** What a job takes on the heap beside its arguments, and each of its tasks while that runs. For a short command, that is several times as much as they do. */
     private static final int JOB_BYTES = 512;
 
     private static final int TASK_BYTES = 256;
@@ -44,7 +44,7 @@ final class Intake {
     private final Session session;
     private final Pipeline pipeline;
     private final Runnable wake;
-    private final RequestDecoder decoder = new RequestDecoder(this::reserve);
+    private final RequestDecoder decoder;
     private final Deque<ByteBuf> input = new ArrayDeque<>();
     private final Patience forAuth = new Patience();
     private final Patience forCommand = new Patience();
@@ -64,6 +64,7 @@ final class Intake {
         this.session = session;
         this.pipeline = pipeline;
         this.wake = wake;
+        this.decoder = new RequestDecoder(services.settings().sizeLimit(), this::reserve);
     }
 
     void add(ByteBuf bytes) {
@@ -191,13 +192,21 @@ final class Intake {
         if (transactionBytes == 0) {
             forExec.renew();
         }
-        long jobBytes = JOB_BYTES + (long) TASK_BYTES * job.tasks();
+        long jobBytes = JOB_BYTES + (long) TASK_BYTES * Math.min(job.tasks(), Pipeline.WIDEST_WINDOW);
         take(jobBytes);
         pipeline.add(job, session.protocol(), jobBytes + bytes - transactionBytes);
     }
 
     private boolean reserve(long bytes) {
         Budget budget = services.requests();
+        long wantedBytes = transactionBytes + partialBytes + bytes;
+        if (transactionBytes > 0 && wantedBytes > budget.limitBytes()) {
+            // The connection would wait for its own memory, and then be told to try again.
+            abortTransaction(Refusal.limit(
+                    "the size of a transaction",
+                    "the transaction takes at least " + wantedBytes + " bytes of memory, more than all "
+                            + budget.limitBytes() + " that the gateway has for commands"));
+        }
         boolean allowed = pipeline.size() == 0
                 ? budget.hasRoom(bytes) || heldBytes + bytes <= SMALL_BYTES
                 : budget.hasRoom(bytes) && heldBytes < budget.limitBytes() / SHARES;

@@ -20,6 +20,9 @@ final class Pipeline {
     static final int MOST_UNSENT_BYTES = 16 << 20;
     static final int MOST_JOBS = 1024;
 
+    /** The most tasks in flight. */
+    static final int WIDEST_WINDOW = MOST_JOBS;
+
     /** Replies up to this size need no room in the budget, so that slow readers cannot stop everybody's small commands. */
     private static final int SMALL_REPLY_BYTES = MOST_UNSENT_BYTES / MOST_JOBS;
 
@@ -184,7 +187,7 @@ final class Pipeline {
     private void keep(Entry entry, int task, Outcome outcome) {
         long bytes = outcome.weightBytes();
         boolean small = bytes <= SMALL_REPLY_BYTES;
-        window = small ? Math.min(MOST_JOBS, window + 1) : FIRST_WINDOW;
+        window = small ? Math.min(WIDEST_WINDOW, window + 1) : FIRST_WINDOW;
         Refusal noRoom =
                 entry.replyBytes + bytes <= SMALL_REPLY_BYTES ? null : lackOfRoom(entry, bytes, outcome.changed());
         Outcome kept = noRoom == null ? outcome : Outcome.of(noRoom);

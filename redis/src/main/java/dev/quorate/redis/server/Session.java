@@ -1,5 +1,6 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.CommandError;
 import dev.quorate.redis.commands.Glob;
@@ -69,6 +70,7 @@ final class Session {
             if (!WITHOUT_PASSWORD.contains(command)) {
                 handshake.requirePassword("Authentication required.");
             }
+            requireSize(command, request);
             return transaction == null || command == Command.QUIT
                     ? run(command, request.arguments())
                     : continueTransaction(transaction, command, request);
@@ -81,6 +83,16 @@ final class Session {
 
     Job refuse(Refusal refusal) {
         return fail(services.refusals().record(refusal));
+    }
+
+    /** The decoder knows no commands, so it lets any have the size of a bulk call. */
+    private static void requireSize(Command command, RequestDecoder.Request request) {
+        String excess = command.isBulk()
+                ? null
+                : SizeLimit.ORDINARY.excess(request.wireBytes(), request.arguments().size());
+        if (excess != null) {
+            throw Refusal.limit("the size of a command", "the command " + excess);
+        }
     }
 
     private Job fail(Reply error) {
@@ -99,7 +111,7 @@ final class Session {
             case SCAN -> services.scans().scan(database, ScanQuery.of(request));
             case KEYS, FLUSHDB, FLUSHALL -> onAllKeys(command, arguments);
             case MULTI -> {
-                transaction = new Transaction();
+                transaction = new Transaction(services.settings().sizeLimit());
                 yield Job.of(Reply.OK);
             }
             case EXEC, DISCARD -> throw new CommandError("ERR " + command.title() + " without MULTI");

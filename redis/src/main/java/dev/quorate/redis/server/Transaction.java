@@ -1,5 +1,6 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
@@ -8,15 +9,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands between MULTI and EXEC. Together they have the limits of one command. */
+/** The commands between MULTI and EXEC. Together they have the limits of one command, or of a bulk call. */
 final class Transaction {
     record Queued(Command command, List<Bytes> request) {}
 
-    private final List<Queued> queued = new ArrayList<>();
-    private int wireBytes;
+    private final SizeLimit limit;
+    private final ArrayList<Queued> queued = new ArrayList<>();
+    private long wireBytes;
     private int arguments;
     private boolean aborted;
     private @Nullable Refusal cause;
+
+    Transaction(SizeLimit limit) {
+        this.limit = limit;
+    }
 
     void add(Command command, RequestDecoder.Request request) {
         if (aborted) {
@@ -24,11 +30,9 @@ final class Transaction {
         }
         wireBytes += request.wireBytes();
         arguments += request.arguments().size();
-        if (wireBytes > RequestDecoder.MOST_BYTES || arguments > RequestDecoder.MOST_ARGUMENTS) {
-            throw Refusal.limit(
-                    "the size of a transaction",
-                    "the transaction has " + wireBytes + " bytes and " + arguments + " arguments, and its limits are "
-                            + RequestDecoder.MOST_BYTES + " and " + RequestDecoder.MOST_ARGUMENTS);
+        String excess = limit.excess(wireBytes, arguments);
+        if (excess != null) {
+            throw Refusal.limit("the size of a transaction", "the transaction " + excess);
         }
         queued.add(new Queued(command, request.arguments()));
     }
@@ -37,6 +41,7 @@ final class Transaction {
     void abort() {
         aborted = true;
         queued.clear();
+        queued.trimToSize();
     }
 
     /** For a cause of which the client has not heard, so that EXEC must name it. */

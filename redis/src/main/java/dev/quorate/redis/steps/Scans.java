@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * can continue it. Confined to the loop, except that pages are read on threads that may block.
  */
 public final class Scans {
-    private static final int MOST_KEYS = 100_000;
+    /** In the answer to {@code KEYS}. */
+    public static final int MOST_KEYS = 100_000;
+
     private static final int UNUSED_BITS = Long.SIZE - ScanQuery.CURSOR_BITS;
     private static final int DELETES_AT_ONCE = 64;
 

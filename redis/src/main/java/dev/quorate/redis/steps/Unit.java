@@ -42,6 +42,7 @@ record Unit(List<Plan.Part> parts, Caller caller, long arrivalNanos) {
         } catch (RuntimeException refusedOrDefect) {
             return Outcome.of(Refusals.of(refusedOrDefect));
         }
-        return new Outcome(replies, null, draft.changed());
+        // A bulk call keeps an outcome for each key, and the copy of a short list is half as large.
+        return new Outcome(List.copyOf(replies), null, draft.changed());
     }
 }

@@ -28,7 +28,7 @@ class RequestDecoderFuzzTest {
                         throw new IllegalStateException("other events in pieces than " + whole);
                     }
                 })
-                .mayAllocate(authenticated ? 2L * RequestDecoder.MOST_BYTES : 0)
+                .mayAllocate(authenticated ? 2L * SizeLimit.MOST_BYTES : 0)
                 .from(VALID);
     }
 }

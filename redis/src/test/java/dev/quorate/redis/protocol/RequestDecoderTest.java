@@ -22,7 +22,7 @@ class RequestDecoderTest {
     private static final Request PINGED = new Request(Wire.request("PING"), PING.length());
 
     static List<Event> decode(byte[] input, int pieceBytes, boolean authenticated) {
-        RequestDecoder decoder = new RequestDecoder(bytes -> true);
+        RequestDecoder decoder = new RequestDecoder(SizeLimit.ORDINARY, bytes -> true);
         List<Event> events = new ArrayList<>();
         for (int start = 0; start < input.length; start += pieceBytes) {
             ByteBuffer piece = ByteBuffer.wrap(input, start, Math.min(pieceBytes, input.length - start));
@@ -82,7 +82,7 @@ class RequestDecoderTest {
 
     @Test
     void aRequestBeyondALimitIsReportedAtItsHeaderAndSkipped() {
-        int fitting = RequestDecoder.MOST_BYTES - "*1\r\n$4194288\r\n\r\n".length();
+        int fitting = SizeLimit.MOST_BYTES - "*1\r\n$4194288\r\n\r\n".length();
         assertThat(decode(Wire.encoded(Wire.request("x".repeat(fitting)))))
                 .singleElement()
                 .isInstanceOf(Request.class);
@@ -110,7 +110,7 @@ class RequestDecoderTest {
     @Test
     void aRequestWithoutMemoryWaitsOrIsSkipped() {
         AtomicBoolean room = new AtomicBoolean();
-        RequestDecoder decoder = new RequestDecoder(bytes -> room.get());
+        RequestDecoder decoder = new RequestDecoder(SizeLimit.ORDINARY, bytes -> room.get());
         ByteBuffer input = ByteBuffer.wrap((Wire.encoded(Wire.request("GET a")) + PING).getBytes(ISO_8859_1));
 
         assertThat(decoder.next(input, true)).isEqualTo(Wait.FOR_MEMORY);

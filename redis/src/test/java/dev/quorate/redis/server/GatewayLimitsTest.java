@@ -1,5 +1,6 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.redis.protocol.SizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.redis.HeldNetwork;
@@ -113,7 +114,7 @@ class GatewayLimitsTest {
     private RespClient holdNearlyAllMemory() throws IOException {
         gateway.capacity = new Capacity(10, 2 * MIB, 128 * MIB, 64 * MIB);
         RespClient holder = gateway.client();
-        holder.sendRaw("*1\r\n$2097100\r\nx");
+        holder.sendRaw("*1\r\n$" + (2 * MIB - SizeLimit.ARGUMENT_BYTES - 4) + "\r\nx");
         gateway.awaitMetric("request_bytes", bytes -> bytes > MIB);
         return holder;
     }

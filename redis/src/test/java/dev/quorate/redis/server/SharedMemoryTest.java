@@ -1,5 +1,6 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.redis.protocol.SizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.redis.HeldNetwork;
@@ -24,7 +25,7 @@ class SharedMemoryTest {
         gateway.capacity = new Capacity(10, MIB, 128 * MIB, 64 * MIB);
         VirtualClient client = gateway.client().send("MULTI", "SET k " + "v".repeat(20_000));
         assertThat(client.replies(2)).containsExactly("+OK", "+QUEUED");
-        gateway.client().sendRaw("*1\r\n$" + (MIB - gateway.requestBytes() - 60) + "\r\nx");
+        gateway.client().sendRaw("*1\r\n$" + (MIB - gateway.requestBytes() - SizeLimit.ARGUMENT_BYTES - 12) + "\r\nx");
         client.send("EXEC");
         gateway.pass(2);
 

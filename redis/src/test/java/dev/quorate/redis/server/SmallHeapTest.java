@@ -1,5 +1,9 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.redis.protocol.SizeLimit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.redis.RespClient;
@@ -104,6 +108,37 @@ class SmallHeapTest {
 
         assertThat(client().call("GET k0")).hasSize(1_000_001);
         TestGateway.awaitMetric(metricsPort, "refusals_total{kind=\"failed\"}", count -> count == 0);
+    }
+
+    /** Short arguments take the most memory for their size. The other connection's command is no bulk call, and has room beside it. */
+    @Test
+    void itServesTheLargestBulkCallsAndRefusesLargerOnes() throws IOException {
+        RespClient client = client();
+        client.sendRaw("*100000\r\n");
+        Matcher refusal = Pattern.compile("^-ERR the command takes .* limit of (\\d+);").matcher(client.reply());
+        assertThat(refusal.find()).isTrue();
+        int limitBytes = Integer.parseInt(refusal.group(1));
+        client = client();
+
+        // A key has six bytes, and twelve on the wire.
+        int keys = (limitBytes - 200) / (12 + SizeLimit.ARGUMENT_BYTES);
+        assertThat(keys).isGreaterThan(40_000);
+        assertThat(client.call("MSET" + keys(keys / 2, " %s 123456"))).isEqualTo("+OK");
+        assertThat(client.call("EXISTS" + keys(keys + 1, " %s"))).startsWith("-ERR the command takes");
+        assertThat(client.call("MGET" + keys(keys, " %s")).split(", ")).hasSize(keys);
+        assertThat(client.call("DEL" + keys(keys, " %s"))).isEqualTo(":" + keys / 2);
+
+        int commands = limitBytes / (25 + 2 * SizeLimit.ARGUMENT_BYTES);
+        client.send(("MULTI" + keys(commands, ",DEL %s")).split(","));
+        assertThat(client.replies(1 + commands)).containsOnly("+OK", "+QUEUED");
+        assertThat(client().call("SET k0 " + LARGE)).isEqualTo("+OK");
+        assertThat(client.call("EXEC").split(", ")).hasSize(commands);
+        closeClients();
+        TestGateway.awaitIdle(metricsPort);
+    }
+
+    private static String keys(int count, String form) {
+        return IntStream.range(100_000, 100_000 + count).mapToObj(form::formatted).collect(Collectors.joining());
     }
 
     private RespClient client() throws IOException {

@@ -53,6 +53,9 @@ final class VirtualGateway implements AutoCloseable {
     /** Every test also checks that closed connections give all their memory back. */
     @Override
     public void close() {
+        if (services == null) {
+            return;
+        }
         for (VirtualClient client : clients) {
             var unused = client.close();
         }
