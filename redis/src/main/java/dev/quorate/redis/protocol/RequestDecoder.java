@@ -1,5 +1,7 @@
 package dev.quorate.redis.protocol;
 
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
@@ -27,7 +29,10 @@ public final class RequestDecoder {
     /** A type, a number of 64 bits and a carriage return. */
     private static final int LONGEST_LINE = 22;
 
-    private static final List<Bytes> PING = List.of(Bytes.utf8("PING"));
+    /** Room for AUTH with a user and the longest password. */
+    private static final int LONGEST_INLINE = 1100;
+
+    private static final Pattern INLINE = Pattern.compile("(?is)ping|quit|(info|auth)( .*)?");
 
     /** What {@link #next} has found. */
     public sealed interface Event {}
@@ -60,7 +65,7 @@ public final class RequestDecoder {
 
     private final SizeLimit limit;
     private final LongPredicate reserve;
-    private final byte[] line = new byte[LONGEST_LINE];
+    private byte[] line = new byte[LONGEST_LINE];
     private int lineLength;
     private Stage stage = Stage.COUNT;
     private List<Bytes> arguments = List.of();
@@ -111,7 +116,9 @@ public final class RequestDecoder {
             return malformed("expected '$', got '" + (printable ? (char) next : '?') + "'");
         }
         if (next != '\n') {
-            if (lineLength == LONGEST_LINE) {
+            if (lineLength == LONGEST_LINE && isInlineCommand()) {
+                line = Arrays.copyOf(line, LONGEST_INLINE);
+            } else if (lineLength == LONGEST_LINE || lineLength == LONGEST_INLINE) {
                 return invalidLine();
             }
             line[lineLength++] = next;
@@ -120,7 +127,7 @@ public final class RequestDecoder {
         int length = lineLength;
         lineLength = 0;
         if (stage == Stage.COUNT && (length == 0 || line[0] != '*')) {
-            return inline(new String(line, 0, length, ISO_8859_1).strip(), length + 1);
+            return inline(text(length), length + 1);
         }
         OptionalLong number = line[length - 1] == '\r'
                 ? Bytes.wrap(Arrays.copyOfRange(line, 1, length - 1)).asNumber()
@@ -133,12 +140,23 @@ public final class RequestDecoder {
                 : length(number.getAsLong(), length + 1, authenticated);
     }
 
-    /** Health checks send PING as a line. Any other line ends the connection, so that the request of a web page never gets as far as its body. */
+    /** Health checks send their commands as lines of words. Any other line ends the connection, so that the request of a web page never gets as far as its body. */
     private @Nullable Event inline(String text, int bytes) {
         if (text.isEmpty()) {
             return null;
         }
-        return text.equalsIgnoreCase("ping") ? new Request(PING, bytes) : notAnArray();
+        line = new byte[LONGEST_LINE];
+        return INLINE.matcher(text).matches()
+                ? new Request(Stream.of(text.split(" +", -1)).map(Bytes::latin1).toList(), bytes)
+                : notAnArray();
+    }
+
+    private boolean isInlineCommand() {
+        return INLINE.matcher(text(lineLength)).matches();
+    }
+
+    private String text(int length) {
+        return new String(line, 0, length, ISO_8859_1).strip();
     }
 
     private @Nullable Event count(long count, int headerBytes, boolean authenticated) {
@@ -242,7 +260,7 @@ public final class RequestDecoder {
     }
 
     private Event notAnArray() {
-        return malformed("a command must be an array of bulk strings; the only inline command is PING");
+        return malformed("a command must be an array of bulk strings; the only inline commands are PING, INFO, AUTH and QUIT");
     }
 
     private Event malformed(String cause) {

@@ -22,6 +22,8 @@ final class Handshake {
             "# Server\r\nredis_version:" + VERSION
                     + "\r\nserver_name:quorate\r\nredis_mode:standalone\r\narch_bits:64\r\n",
             "# Persistence\r\nloading:0\r\n",
+            // Load balancers look for the server that takes writes, and every gateway does.
+            "# Replication\r\nrole:master\r\n",
             "# Cluster\r\ncluster_enabled:0\r\n");
 
     private static final Bytes DEFAULT_USER = Bytes.utf8("default");

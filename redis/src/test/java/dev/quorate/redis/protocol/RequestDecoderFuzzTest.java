@@ -14,6 +14,7 @@ class RequestDecoderFuzzTest {
                     Wire.encoded(Wire.request("SET key value EX 100")),
                     Wire.encoded(Wire.request("HSET h  \r\n")) + Wire.encoded(Wire.request("GET " + "k".repeat(300))),
                     "PING\r\n*0\r\n*10001\r\n$1\r\na\r\n",
+                    "AUTH default a-password-of-some-length\r\ninfo replication\nQUIT\r\n",
                     "*2\r\n$1\r\na\r\n$99999999\r\nabc")
             .map(text -> text.getBytes(ISO_8859_1))
             .toList();

@@ -1,5 +1,6 @@
 package dev.quorate.redis.protocol;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,8 +51,16 @@ class RequestDecoderTest {
     }
 
     @Test
-    void pingIsTheOnlyInlineCommand() {
-        assertThat(decode("ping\nPING\r\n")).hasSize(2).hasOnlyElementsOfType(Request.class);
+    void onlyTheCommandsOfHealthChecksMayBeInline() {
+        String auth = "AUTH default " + "p".repeat(1024);
+        assertThat(decode("ping\nPING\r\ninfo  replication\r\n" + auth + "\r\nQuit\r\n"))
+                .map(event -> ((Request) event).arguments())
+                .isEqualTo(Stream.of("ping", "PING", "info replication", auth, "Quit").map(Wire::request).toList());
+        assertThat(decode(auth + "p".repeat(100))).singleElement().isInstanceOf(Malformed.class);
+        assertThat(decode("INFO / HTTP/1.1\r\nHost: x\r\n\r\n" + PING))
+                .hasSize(2)
+                .last()
+                .isInstanceOf(Malformed.class);
         assertThat(decode("POST / HTTP/1.1\r\nHost: x\r\n\r\n" + PING))
                 .singleElement()
                 .isInstanceOf(Malformed.class);
@@ -74,7 +83,10 @@ class RequestDecoderTest {
                 "*1\r\n$1\r\nab\r\n",
                 "*1\r\n$1\r\na\rb",
                 "*11111111111111111111111",
-                "GET a\r\n"
+                "GET a\r\n",
+                "GET /a/path/that/is/longer/than/any/header",
+                "INFORM\r\n",
+                "PING / HTTP/1.1\r\n"
             })
     void nothingIsDecodedAfterAMalformedRequest(String input) {
         assertThat(decode(input + PING)).singleElement().isInstanceOf(Malformed.class);

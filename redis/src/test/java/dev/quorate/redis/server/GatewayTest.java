@@ -144,6 +144,18 @@ class GatewayTest {
     }
 
     @Test
+    void theUsualCheckOfHaproxyPasses() throws IOException {
+        gateway.passwords = new Passwords(Bytes.utf8("a-password-of-some-length").array());
+        RespClient balancer = gateway.client();
+        balancer.sendRaw("info replication\r\nAUTH a-password-of-some-length\r\nPING\r\ninfo replication\r\nQUIT\r\n");
+
+        assertThat(balancer.replies(5))
+                .containsExactly(
+                        "-NOAUTH Authentication required.", "+OK", "+PONG", "$# Replication\r\nrole:master\r\n", "+OK");
+        assertThat(balancer.isClosedByServer()).isTrue();
+    }
+
+    @Test
     void aClientCannotBreakAReplyOrTheLogApart() throws IOException {
         RespClient client = gateway.client();
         String evil = "x\r\n+OK\r\n\u001b[2J";
