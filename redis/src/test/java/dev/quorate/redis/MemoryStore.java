@@ -1,5 +1,8 @@
 package dev.quorate.redis;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
 import static dev.quorate.sdk.QuorateException.Reason.OUTCOME_UNKNOWN;
 
 import dev.quorate.redis.commands.KeyState;
@@ -40,6 +43,9 @@ public final class MemoryStore implements Store {
     public final AtomicInteger reads = new AtomicInteger();
     public final AtomicInteger writes = new AtomicInteger();
 
+    /** The keys that scans had to settle, whether they were alive or not. */
+    public final AtomicInteger scanned = new AtomicInteger();
+
     private final Map<DatabaseKey, Value> values = new ConcurrentHashMap<>();
     private final LongSupplier millis;
 
@@ -76,10 +82,12 @@ public final class MemoryStore implements Store {
         return network.carry(false, key, () -> new Read(key, present(key), millis.getAsLong()));
     }
 
+    /** Expired keys fill a page too, as they use up the time of a node's page. */
     @Override
-    public Iterator<Listed> scan(int database, long firstHash, int pageSize, boolean withValues) {
-        return values.entrySet().stream()
-                .filter(entry -> entry.getKey().database() == database && present(entry.getKey()) != null)
+    public Supplier<Listing> scan(int database, long firstHash, Bytes prefix, int pageSize, boolean withValues) {
+        Iterator<Listed> stored = values.entrySet().stream()
+                .filter(entry -> entry.getKey().database() == database
+                        && entry.getKey().name().toString().startsWith(prefix.toString()))
                 .map(entry -> new Listed(
                         hash.apply(entry.getKey().name()),
                         entry.getKey().name(),
@@ -87,6 +95,16 @@ public final class MemoryStore implements Store {
                 .filter(listed -> Long.compareUnsigned(listed.hash(), firstHash) >= 0)
                 .sorted((a, b) -> Long.compareUnsigned(a.hash(), b.hash()))
                 .iterator();
+        return () -> {
+            List<Listed> page = new ArrayList<>();
+            while (page.size() < pageSize && stored.hasNext()) {
+                page.add(stored.next());
+            }
+            scanned.addAndGet(page.size());
+            OptionalLong next = stored.hasNext() ? OptionalLong.of(page.get(pageSize - 1).hash()) : OptionalLong.empty();
+            page.removeIf(listed -> present(new DatabaseKey(database, listed.key())) == null);
+            return new Listing(page, next);
+        };
     }
 
     private Value present(DatabaseKey key) {

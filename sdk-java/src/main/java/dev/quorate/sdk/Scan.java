@@ -1,5 +1,7 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -10,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,14 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
         ScanToken.LastKey placeOf(ByteString key) {
             long[] hash = slots.hash(bucket.id(), bucket.separator(), key.toByteArray());
             return new ScanToken.LastKey(bucket.id(), hash[0], hash[1]);
+        }
+
+        byte[] hashOf(ByteString key) {
+            ScanToken.LastKey place = placeOf(key);
+            return ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(place.hashHigh())
+                    .putLong(place.hashLow())
+                    .array();
         }
     }
 
@@ -104,20 +115,18 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
         if (order == null || lastGiven == null) {
             throw new IllegalStateException("the scan of bucket '" + shape.bucket() + "' has returned no entry yet");
         }
-        ScanToken.LastKey place = order.placeOf(lastGiven);
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(place.hashHigh())
-                .putLong(place.hashLow())
-                .array();
+        return order.hashOf(lastGiven);
     }
 
-    /** Reads pages until one has an entry to give; false at the end. */
-    private boolean advance() {
-        while (nextIndex == page.size()) {
-            ByteString token = nextPageToken;
-            if (token == null) {
-                return false;
-            }
+    /**
+     * Reads one page, unless entries of the last one are left. {@code hasNext()} reads as many as it takes to find an entry, so use this to bound
+     * the work of one step where few keys match.
+     *
+     * @return how many entries {@code next()} can give without a further page. That may be 0 before the end, which {@link #nextHash()} shows
+     */
+    public int readPage() {
+        ByteString token = nextPageToken;
+        if (nextIndex == page.size() && token != null) {
             ScanResponse response = read(token);
             if (order == null) {
                 order = keyOrder();
@@ -126,6 +135,35 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
             page = response.getEntriesList();
             pageToken = token;
             nextPageToken = response.getNextPageToken().isEmpty() ? null : response.getNextPageToken();
+        }
+        return page.size() - nextIndex;
+    }
+
+    /**
+     * How far the scan has come, even if its last page was empty: all keys that it has yet to give have this hash or a higher one. It has the form
+     * that {@link ScanOptions#withHashRange} takes, and is empty once the scan is complete.
+     *
+     * @throws IllegalStateException before the first page
+     */
+    public Optional<byte[]> nextHash() {
+        if (nextIndex == page.size() && nextPageToken == null) {
+            return Optional.empty();
+        }
+        if (order == null) {
+            throw new IllegalStateException("the scan of bucket '" + shape.bucket() + "' has read no page yet");
+        }
+        return Optional.of(
+                nextIndex < page.size()
+                        ? order.hashOf(page.get(nextIndex).getKey())
+                        : ScanToken.firstHashOf(requireNonNull(nextPageToken)));
+    }
+
+    /** Reads pages until one has an entry to give; false at the end. */
+    private boolean advance() {
+        while (readPage() == 0) {
+            if (nextPageToken == null) {
+                return false;
+            }
         }
         return true;
     }

@@ -23,6 +23,11 @@ public final class ScanToken {
     private static final byte AT_END = 'e';
     private static final int LAST_KEY_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
+    // The page token of a node is its version, a signature, and the hash at which the next page begins.
+    private static final byte PAGE_TOKEN_VERSION = 1;
+    private static final int SIGNATURE_BYTES = 16;
+    private static final int HASH_BYTES = 16;
+
     /**
      * The last key that the program has received. Nodes give tokens only between pages; the hash orders keys within one, also after that key
      * has been deleted.
@@ -70,6 +75,17 @@ public final class ScanToken {
             return at(ByteString.copyFrom(bytes), lastKey);
         }
         throw new IllegalArgumentException("text is not a scan token: use the text of Scan.token()");
+    }
+
+    /** The hash at which the page of a node's token begins. */
+    static byte[] firstHashOf(ByteString pageToken) {
+        if (pageToken.size() != 1 + SIGNATURE_BYTES + HASH_BYTES || pageToken.byteAt(0) != PAGE_TOKEN_VERSION) {
+            throw QuorateException.local(
+                    QuorateException.Reason.UNKNOWN,
+                    "this client cannot read a hash from the node's page token; upgrade the client",
+                    null);
+        }
+        return pageToken.substring(1 + SIGNATURE_BYTES).toByteArray();
     }
 
     /** Whether the scan is complete: one that resumes here has no keys. */

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import java.math.BigInteger;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
@@ -577,6 +578,8 @@ final class FakeNode {
 
     /** Filters after it has cut the page, so that pages may be empty. A token is the last hash of its page. */
     private ScanResponse page(ScanRequest request) {
+        // As in a real node's token: a version and a signature.
+        String tokenHeader = "01" + "00".repeat(16);
         TreeMap<String, FakeStore.ObjectKey> byHash = new TreeMap<>();
         for (FakeStore.ObjectKey key : store.keys(request.getBucket())) {
             long[] hash = cluster.hash(key.bucket(), key.key());
@@ -588,8 +591,9 @@ final class FakeNode {
                 : HexFormat.of().formatHex(request.getLastHash().toByteArray());
         ScanResponse.Builder page = ScanResponse.newBuilder();
         int left = request.getPageSize() == 0 ? 1000 : request.getPageSize();
-        for (var found :
-                byHash.tailMap(request.getPageToken().toStringUtf8(), false).entrySet()) {
+        String resumed = HexFormat.of().formatHex(request.getPageToken().toByteArray());
+        String from = resumed.isEmpty() ? first : resumed.substring(tokenHeader.length());
+        for (var found : byHash.tailMap(from, true).entrySet()) {
             FakeStore.ObjectKey key = found.getValue();
             boolean inRange =
                     found.getKey().compareTo(first) >= 0 && found.getKey().compareTo(last) <= 0;
@@ -601,7 +605,8 @@ final class FakeNode {
                 }
             }
             if (--left == 0) {
-                return page.setNextPageToken(ByteString.copyFromUtf8(found.getKey()))
+                BigInteger next = new BigInteger(found.getKey(), 16).add(BigInteger.ONE);
+                return page.setNextPageToken(ByteString.fromHex(tokenHeader + "%032x".formatted(next)))
                         .build();
             }
         }

@@ -1,5 +1,8 @@
 package dev.quorate.sdk;
 
+import java.util.Arrays;
+import java.util.Optional;
+import com.google.protobuf.ByteString;
 import static dev.quorate.sdk.Calls.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,6 +83,38 @@ class ScanTest {
         for (ScanEntry<String> entry : scan) {
             assertThat(keys(bucket.scan(SMALL_PAGES.withHashRange(scan.lastHash(), scan.lastHash()))))
                     .containsExactly(entry.key());
+        }
+    }
+
+    @Test
+    void singlePagesShowHowFarTheyReachedEvenIfTheyAreEmpty() {
+        ScanOptions sparse = ScanOptions.DEFAULT.withPrefix("k7").withPageSize(3);
+        byte[] highest = new byte[16];
+        Arrays.fill(highest, (byte) -1);
+        List<String> found = new ArrayList<>();
+        Optional<byte[]> from = Optional.of(new byte[16]);
+        for (int pages = 1; from.isPresent(); pages++) {
+            Scan<String> scan = bucket.scan(sparse.withHashRange(from.get(), highest));
+            assertThatThrownBy(scan::nextHash).isInstanceOf(IllegalStateException.class);
+            for (int left = scan.readPage(); left > 0; left--) {
+                assertThat(scan.readPage()).isEqualTo(left);
+                byte[] announced = scan.nextHash().orElseThrow();
+                found.add(scan.iterator().next().key());
+                assertThat(scan.lastHash()).isEqualTo(announced);
+            }
+            assertThat(requests()).hasSize(pages).hasSizeLessThanOrEqualTo(7);
+            from = scan.nextHash();
+        }
+
+        assertThat(found).containsExactly("k7");
+        assertThat(requests()).hasSize(7);
+    }
+
+    @Test
+    void aPageTokenOfAnotherFormGivesNoHash() {
+        for (String token : List.of("02" + "00".repeat(32), "01" + "00".repeat(33))) {
+            assertThatThrownBy(() -> ScanToken.firstHashOf(ByteString.fromHex(token)))
+                    .hasMessageContaining("upgrade the client");
         }
     }
 

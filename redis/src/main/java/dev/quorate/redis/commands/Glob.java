@@ -3,6 +3,7 @@ package dev.quorate.redis.commands;
 import dev.quorate.redis.protocol.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,6 +30,16 @@ public final class Glob {
                     "the pattern has " + pattern.length() + " bytes, more than the limit of " + LONGEST_BYTES);
         }
         this.pattern = pattern;
+    }
+
+    /** What every matching key begins with. The nodes take no prefix that is longer than a key. */
+    Bytes prefix() {
+        byte[] bytes = pattern.array();
+        int length = 0;
+        while (length < Math.min(bytes.length, Plan.LONGEST_KEY_BYTES) && "*?[\\".indexOf(bytes[length]) < 0) {
+            length++;
+        }
+        return Bytes.wrap(Arrays.copyOf(bytes, length));
     }
 
     int length() {

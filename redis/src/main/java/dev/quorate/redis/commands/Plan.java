@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param answer makes the reply from those of the parts, which it gets in their order
  */
 public record Plan(List<Part> parts, Function<List<Reply>, Reply> answer) {
-    private static final int LONGEST_KEY_BYTES = 2048;
+    static final int LONGEST_KEY_BYTES = 2048;
 
     /**
      * @param key null if the operation needs only the time

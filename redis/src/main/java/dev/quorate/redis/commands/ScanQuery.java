@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The arguments of one {@code SCAN}.
  *
  * @param cursor the first {@link #CURSOR_BITS} bits of the hash at which the page begins
- * @param count how many keys the page examines, before the pattern and the type are applied
+ * @param count the most keys with the prefix that the page examines, before the rest of the pattern and the type are applied
  * @param type as {@code TYPE} answers it
  */
 public record ScanQuery(
@@ -71,6 +71,11 @@ public record ScanQuery(
 
     public ScanQuery from(long nextCursor) {
         return new ScanQuery(nextCursor, count, pattern, type);
+    }
+
+    /** The nodes skip the keys without it, and so need not settle them by a consensus read or write. */
+    public Bytes prefix() {
+        return pattern == null ? Bytes.EMPTY : pattern.prefix();
     }
 
     /** For one page. */

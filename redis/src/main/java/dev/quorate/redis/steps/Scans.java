@@ -9,7 +9,7 @@ import dev.quorate.redis.protocol.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
+import java.util.function.Supplier;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,6 +26,7 @@ public final class Scans {
     public static final int MOST_KEYS = 100_000;
 
     private static final int UNUSED_BITS = Long.SIZE - ScanQuery.CURSOR_BITS;
+    private static final long BEYOND_ALL = Long.MAX_VALUE;
     private static final int DELETES_AT_ONCE = 64;
 
     /** @param nextCursor 0 after the last page */
@@ -74,27 +75,30 @@ public final class Scans {
         loop.when(page, then, refusal -> caller.ended(Outcome.of(refusal)));
     }
 
-    /** A cursor cannot tell keys apart whose hashes begin alike, so a page never ends between two of them. */
+    /**
+     * One page of the nodes, however few keys it has, since they may have written many expired ones for it. A cursor cannot tell keys apart whose hashes
+     * begin alike. So the keys that share the next cursor are left to the next page, and a page that has not passed its own cursor goes on.
+     */
     private Page page(int database, ScanQuery query) {
+        // The last key of a full page usually shares the next cursor.
         int pageSize = Math.min(query.count() + 1, ScanQuery.LARGEST_COUNT);
-        Iterator<Store.Listed> listed =
-                store.scan(database, query.cursor() << UNUSED_BITS, pageSize, query.type() != null);
+        Supplier<Store.Listing> listings =
+                store.scan(database, query.cursor() << UNUSED_BITS, query.prefix(), pageSize, query.type() != null);
         List<Bytes> keys = new ArrayList<>();
         Predicate<Bytes> matcher = query.keyMatcher();
-        long lastCursor = -1;
-        // The last key of the nodes' page only gives the cursor.
-        for (int examined = 1; listed.hasNext(); examined++) {
-            Store.Listed next = listed.next();
-            long cursor = next.hash() >>> UNUSED_BITS;
-            if (examined >= pageSize && cursor != lastCursor) {
-                return new Page(keys, cursor);
-            }
-            lastCursor = cursor;
-            if (matcher.test(next.key()) && query.selectsValue(next.stored())) {
-                keys.add(next.key());
+        long nextCursor = query.cursor();
+        while (nextCursor == query.cursor()) {
+            Store.Listing listing = listings.get();
+            nextCursor = listing.nextHash().isPresent() ? listing.nextHash().getAsLong() >>> UNUSED_BITS : BEYOND_ALL;
+            for (Store.Listed listed : listing.keys()) {
+                long cursor = listed.hash() >>> UNUSED_BITS;
+                boolean belongsHere = cursor < nextCursor || cursor == query.cursor();
+                if (belongsHere && matcher.test(listed.key()) && query.selectsValue(listed.stored())) {
+                    keys.add(listed.key());
+                }
             }
         }
-        return new Page(keys, 0);
+        return new Page(keys, nextCursor == BEYOND_ALL ? 0 : nextCursor);
     }
 
     private record Alone(Consumer<Caller> work) implements Job {

@@ -1,5 +1,7 @@
 package dev.quorate.redis.steps;
 
+import java.util.ArrayList;
+import java.util.function.Supplier;
 import dev.quorate.redis.commands.KeyState;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
@@ -66,29 +68,32 @@ public final class SdkStore implements Store {
     }
 
     @Override
-    public Iterator<Listed> scan(int database, long firstHash, int pageSize, boolean withValues) {
+    public Supplier<Listing> scan(int database, long firstHash, Bytes prefix, int pageSize, boolean withValues) {
         Scan<Bytes> scan = buckets.get(database)
                 .scan(ScanOptions.DEFAULT
                         .withHashRange(hash(firstHash, 0), hash(-1, -1))
+                        .withPrefix(prefix.array())
                         .withPageSize(pageSize)
                         .withKeysOnly(!withValues)
                         .withTimeout(pageTimeout));
-        Iterator<ScanEntry<Bytes>> entries = scan.iterator();
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return entries.hasNext();
-            }
+        return () -> nextPage(scan, withValues);
+    }
 
-            @Override
-            public Listed next() {
-                ScanEntry<Bytes> entry = entries.next();
-                return new Listed(
-                        ByteBuffer.wrap(scan.lastHash()).getLong(),
-                        Bytes.wrap(entry.keyBytes()),
-                        withValues ? entry.versioned().valueOrNull() : null);
-            }
-        };
+    private static Listing nextPage(Scan<Bytes> scan, boolean withValues) {
+        List<Listed> keys = new ArrayList<>();
+        Iterator<ScanEntry<Bytes>> entries = scan.iterator();
+        for (int left = scan.readPage(); left > 0; left--) {
+            ScanEntry<Bytes> entry = entries.next();
+            keys.add(new Listed(
+                    firstBits(scan.lastHash()),
+                    Bytes.wrap(entry.keyBytes()),
+                    withValues ? entry.versioned().valueOrNull() : null));
+        }
+        return new Listing(keys, scan.nextHash().stream().mapToLong(SdkStore::firstBits).findFirst());
+    }
+
+    private static long firstBits(byte[] hash) {
+        return ByteBuffer.wrap(hash).getLong();
     }
 
     private static byte[] hash(long high, long low) {

@@ -3,7 +3,9 @@ package dev.quorate.redis.steps;
 import dev.quorate.redis.commands.KeyState;
 import dev.quorate.redis.protocol.Bytes;
 import java.time.Duration;
-import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +44,17 @@ public interface Store {
      */
     record Listed(long hash, Bytes key, @Nullable Bytes stored) {}
 
+    /**
+     * One page of the nodes. They end it after a short time, so it may have no keys.
+     *
+     * @param nextHash the first 64 bits of the hash at which the next page begins; empty after the last page
+     */
+    record Listing(List<Listed> keys, OptionalLong nextHash) {}
+
     int databases();
 
     CompletableFuture<Snapshot> read(DatabaseKey key, Duration timeout);
 
-    /** The keys in the unsigned order of their hashes. The iterator blocks while it reads a page. */
-    Iterator<Listed> scan(int database, long firstHash, int pageSize, boolean withValues);
+    /** The keys with the prefix, in the unsigned order of their hashes. Each call of the supplier blocks while it reads the next page. */
+    Supplier<Listing> scan(int database, long firstHash, Bytes prefix, int pageSize, boolean withValues);
 }

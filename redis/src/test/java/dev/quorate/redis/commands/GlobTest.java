@@ -35,6 +35,17 @@ class GlobTest {
                 .isEqualTo(matches);
     }
 
+    @ParameterizedTest
+    @CsvSource({"page:*, page:", "a?b*, a", "a[bc], a", "a\\*b, a", "*a, ''", "a]\u00e4, a]\u00e4", "'', ''"})
+    void thePrefixEndsBeforeTheFirstSpecialByte(String pattern, String prefix) {
+        assertThat(new Glob(Bytes.utf8(pattern)).prefix()).isEqualTo(Bytes.utf8(prefix));
+    }
+
+    @Test
+    void thePrefixIsNoLongerThanAKey() {
+        assertThat(new Glob(Bytes.utf8("a".repeat(3000))).prefix().length()).isEqualTo(2048);
+    }
+
     /** A matcher that tried each star again would never end. */
     @Test
     void manyStarsDoNotBacktrack() {

@@ -75,8 +75,28 @@ class ScansTest {
         fill(300);
         run(new PlanJob(steps, 0, Submitted.plan("HSET k29h a 1")));
 
-        assertThat(pages(" MATCH k29[0h]")).hasSize(4).flatMap(page -> page).containsExactlyInAnyOrder("k290", "k29h");
+        assertThat(pages(" MATCH ?29[0h]")).hasSize(3).flatMap(page -> page).containsExactlyInAnyOrder("k290", "k29h");
         assertThat(pages(" TYPE hash COUNT 5000")).containsExactly(List.of("k29h"));
+    }
+
+    @Test
+    void theNodesSkipTheKeysWithoutThePatternsPrefix() {
+        fill(1000);
+
+        assertThat(pages(" MATCH k29[01]")).singleElement().satisfies(page -> assertThat(page).containsExactlyInAnyOrder("k290", "k291"));
+        assertThat(store.scanned).hasValue(11);
+        assertThat(run(scans.keys(0, new Glob(Bytes.utf8("k99*9"))))).isEqualTo("[$k999]");
+        assertThat(store.scanned).hasValue(22);
+    }
+
+    @Test
+    void oneScanReadsOnePageEvenIfAllItsKeysHaveExpired() {
+        IntStream.range(0, 1000).forEach(n -> run(new PlanJob(steps, 0, Submitted.plan("SET e" + n + " 1 PX 1"))));
+
+        assertThat(run(scans.scan(0, ScanQuery.of(Wire.request("SCAN 0"))))).matches("\\[\\$[1-9]\\d+, \\[]]");
+        assertThat(store.scanned).hasValue(101);
+        List<String> keys = fill(3);
+        assertThat(pages("")).hasSize(11).flatMap(page -> page).containsExactlyInAnyOrderElementsOf(keys);
     }
 
     @Test
