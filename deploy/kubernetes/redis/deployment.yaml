@@ -50,8 +50,9 @@ spec:
             httpGet: {path: /servingz, port: monitoring}
             timeoutSeconds: 5
             failureThreshold: 6
+          # It also fails while no node answers, which a restart of the gateway would not mend.
           readinessProbe:
-            httpGet: {path: /servingz, port: monitoring}
+            httpGet: {path: /readyz, port: monitoring}
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:

@@ -40,6 +40,7 @@ public final class MemoryStore implements Store {
     public volatile Network network = Network.DIRECT;
     public volatile int recordLimitBytes = KeyState.LARGEST_RECORD_BYTES;
     public volatile Function<Bytes, Long> hash = key -> new SplittableRandom(key.hashCode()).nextLong();
+    public volatile Supplier<CompletableFuture<Boolean>> probes = () -> CompletableFuture.completedFuture(true);
     public final AtomicInteger reads = new AtomicInteger();
     public final AtomicInteger writes = new AtomicInteger();
 
@@ -80,6 +81,11 @@ public final class MemoryStore implements Store {
     public CompletableFuture<Snapshot> read(DatabaseKey key, Duration timeout) {
         reads.incrementAndGet();
         return network.carry(false, key, () -> new Read(key, present(key), millis.getAsLong()));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> probe(Duration timeout) {
+        return probes.get();
     }
 
     /** Expired keys fill a page too, as they use up the time of a node's page. */

@@ -59,7 +59,8 @@ final class GatewayOptions {
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "Serve /metrics for Prometheus and /servingz for load balancers, without a password or TLS.")
+            description = "Serve /metrics for Prometheus, /readyz for load balancers and /servingz for checks of liveness,"
+ + " without a password or TLS.")
     @Nullable
     String metrics;
 

@@ -16,8 +16,16 @@ record GatewayMetrics(URI url) {
     private static final Pattern REFUSALS = Pattern.compile("refusals_total\\{kind=\"(\\w+)\"} (\\d+)");
 
     boolean isServing() {
+        return passes("/servingz", "serving");
+    }
+
+    boolean isReady() {
+        return passes("/readyz", "ready");
+    }
+
+    private boolean passes(String path, String answer) {
         try {
-            return fetch("/servingz").startsWith("serving");
+            return fetch(path).startsWith(answer);
         } catch (IOException refused) {
             return false;
         }

@@ -120,6 +120,7 @@ final class RedisGatewayIT {
         thePasswordsChangeWithoutARestart(secure);
         theCertificateChangesWithoutARestart(secure);
         aStopAnswersTheCommandThatHasBegun(plain);
+        anIdleGatewayIsReadyOnlyWhileANodeAnswers(secure);
 
         secure.process().destroy();
         for (Running gateway : List.of(plain, secure)) {
@@ -322,6 +323,18 @@ final class RedisGatewayIT {
                     .asString(US_ASCII)
                     .isEqualTo(":1\r\n");
         }
+    }
+
+    private void anIdleGatewayIsReadyOnlyWhileANodeAnswers(Running gateway) throws Exception {
+        GatewayMetrics metrics = new GatewayMetrics(gateway.metrics());
+        for (ClusterNode node : cluster.nodes()) {
+            node.pause();
+        }
+        await().until(() -> metrics.value("ready") == 0 && !metrics.isReady() && metrics.isServing());
+        for (ClusterNode node : cluster.nodes()) {
+            node.resume();
+        }
+        await().until(metrics::isReady);
     }
 
     private static void awaitLine(Running gateway, String words) {

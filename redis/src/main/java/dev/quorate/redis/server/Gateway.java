@@ -76,7 +76,7 @@ public final class Gateway implements AutoCloseable {
         connections = new Connections(services, this::checkDrained);
         try {
             listener = listen(settings.listen(), this::accept);
-            metricsListener = settings.metrics() == null ? null : listen(settings.metrics(), this::acceptForMetrics);
+            metricsListener = settings.metrics() == null ? null : listenForMetrics(settings.metrics(), store, log);
         } catch (IOException unusable) {
             endThreads();
             throw unusable;
@@ -139,7 +139,12 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    private void acceptForMetrics(SocketChannel channel) {
+    private Channel listenForMetrics(InetSocketAddress address, Store store, Consumer<String> log) throws IOException {
+        Readiness readiness = new Readiness(store, services.steps(), services.loop(), log);
+        return listen(address, channel -> acceptForMetrics(channel, readiness));
+    }
+
+    private void acceptForMetrics(SocketChannel channel, Readiness readiness) {
         metricsConnections++;
         var unused = channel.closeFuture().addListener(closed -> metricsConnections--);
         services.loop().after(metricsConnections > MOST_METRICS_CONNECTIONS ? 0 : METRICS_PATIENCE_NANOS, () -> {
@@ -148,7 +153,7 @@ public final class Gateway implements AutoCloseable {
         channel.pipeline()
                 .addLast(new HttpServerCodec())
                 .addLast(
-                        new MetricsEndpoint(() -> MetricsText.of(services, connections.size()), () -> !stopping.get()));
+                        new MetricsEndpoint(() -> MetricsText.of(services, connections.size(), readiness.isReady()), () -> !stopping.get(), readiness));
     }
 
     private void checkDrained() {

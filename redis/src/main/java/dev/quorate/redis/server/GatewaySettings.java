@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the operator has chosen for a gateway.
  *
- * @param metrics where {@code /metrics} and {@code /servingz} are served; null for nowhere
+ * @param metrics where {@code /metrics}, {@code /servingz} and {@code /readyz} are served; null for nowhere
  * @param independentKeys the statement that the application needs neither atomicity nor order between different keys
  * @param deadline of a step
  * @param passwords null if clients need none

@@ -19,15 +19,17 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Answers one HTTP request for {@code /metrics} or {@code /servingz}. It runs on the gateway's loop, so an answer also shows that the loop is not stuck. */
+/** Answers one HTTP request for {@code /metrics}, {@code /servingz} or {@code /readyz}. It runs on the gateway's loop, so an answer also shows that the loop is not stuck. */
 final class MetricsEndpoint extends SimpleChannelInboundHandler<HttpObject> {
     private final Supplier<String> metrics;
     private final BooleanSupplier serving;
+    private final Readiness readiness;
     private boolean answered;
 
-    MetricsEndpoint(Supplier<String> metrics, BooleanSupplier serving) {
+    MetricsEndpoint(Supplier<String> metrics, BooleanSupplier serving, Readiness readiness) {
         this.metrics = metrics;
         this.serving = serving;
+        this.readiness = readiness;
     }
 
     @Override
@@ -40,7 +42,8 @@ final class MetricsEndpoint extends SimpleChannelInboundHandler<HttpObject> {
             case "/metrics" -> response(OK, metrics.get());
             case "/servingz" ->
                 serving.getAsBoolean() ? response(OK, "serving\n") : response(SERVICE_UNAVAILABLE, "stopping\n");
-            default -> response(NOT_FOUND, "the gateway serves /metrics and /servingz\n");
+            case "/readyz" -> serving.getAsBoolean() ? readiness() : response(SERVICE_UNAVAILABLE, "stopping\n");
+            default -> response(NOT_FOUND, "the gateway serves /metrics, /servingz and /readyz\n");
         };
         var unused = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
@@ -48,6 +51,13 @@ final class MetricsEndpoint extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable brokenConnection) {
         var unused = context.close();
+    }
+
+    private FullHttpResponse readiness() {
+        return readiness.isReady()
+                ? response(OK, "ready\n")
+                : response(
+                        SERVICE_UNAVAILABLE, "no node has answered for " + Readiness.MOST_SILENT_SECONDS + " seconds\n");
     }
 
     private static FullHttpResponse response(HttpResponseStatus status, String text) {

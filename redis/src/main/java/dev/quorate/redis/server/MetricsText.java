@@ -12,9 +12,10 @@ final class MetricsText {
 
     private MetricsText() {}
 
-    static String of(Services services, int openConnections) {
+    static String of(Services services, int openConnections, boolean ready) {
         MetricsText metrics = new MetricsText();
         Steps steps = services.steps();
+        metrics.add("ready", "1 if a node has answered within ten seconds, and otherwise 0.", ready ? 1 : 0);
         metrics.add("connections", "Open connections of clients.", openConnections);
         metrics.add("connections_total", "Connections that were accepted.", services.counts().connections);
         metrics.add("commands_total", "Commands that were received.", services.counts().commands);

@@ -26,6 +26,17 @@ final class Refusals {
         return new Refusal(Refusal.Kind.FAILED, defect, "a defect of the gateway: " + defect);
     }
 
+    /** False for the failures that the SDK reports by itself, and for those of a node that serves no key at all. */
+    static boolean isFromRunningNode(Throwable thrown) {
+        if (!(unwrapped(thrown) instanceof QuorateException failure)) {
+            return false;
+        }
+        return switch (failure.reason()) {
+            case CONNECT_FAILED, CONNECTION_LOST, DEADLINE, CLIENT_CLOSED, CLUSTER_MISMATCH, NODE_STARTING, NODE_DRAINING -> false;
+            default -> !"client".equals(failure.details().get("where"));
+        };
+    }
+
     static Throwable unwrapped(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

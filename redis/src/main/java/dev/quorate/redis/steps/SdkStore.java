@@ -1,5 +1,6 @@
 package dev.quorate.redis.steps;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.ArrayList;
 import java.util.function.Supplier;
 import dev.quorate.redis.commands.KeyState;
@@ -32,6 +33,12 @@ public final class SdkStore implements Store {
 
     private static final int HASH_BYTES = 16;
 
+    private static final String PROBE_KEY = "kvctl redis";
+
+    /** The SDK sends a read to the owners of its key, which may be the only nodes that are silent. */
+    private static final int PROBE_KEYS = 16;
+
+    private final AtomicInteger probes = new AtomicInteger();
     private final List<Bucket<Bytes>> buckets;
     private final Duration pageTimeout;
 
@@ -50,7 +57,7 @@ public final class SdkStore implements Store {
      */
     public void connect() {
         var unused = buckets.get(0)
-                .getAsync("kvctl redis")
+                .getAsync(PROBE_KEY)
                 .handle((seen, failure) -> true)
                 .join();
     }
@@ -65,6 +72,14 @@ public final class SdkStore implements Store {
         Bucket<Bytes> bucket = buckets.get(key.database());
         return bucket.getAsync(key.name().array(), ReadOptions.DEFAULT.withTimeout(timeout))
                 .thenApply(seen -> new Read(bucket, key.name(), seen, timeOf(seen)));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> probe(Duration timeout) {
+        String key = PROBE_KEY + " " + Math.floorMod(probes.getAndIncrement(), PROBE_KEYS);
+        return buckets.get(0)
+                .getAsync(Bytes.utf8(key).array(), ReadOptions.DEFAULT.withTimeout(timeout))
+                .handle((seen, failure) -> failure == null || Refusals.isFromRunningNode(failure));
     }
 
     @Override

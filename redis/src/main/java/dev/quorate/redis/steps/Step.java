@@ -67,6 +67,7 @@ final class Step {
     }
 
     private void apply(Store.Snapshot snapshot) {
+        steps.readIsAnswered();
         if (!steps.values().hold(snapshot.storedBytes())) {
             queue.putBack(units);
             steps.ended(queue, randomPause());

@@ -38,6 +38,7 @@ public final class Steps {
     private long started;
     private long conflicts;
     private long repeatedReads;
+    private long answeredReads;
 
     /**
      * @param workers run scripts
@@ -100,6 +101,10 @@ public final class Steps {
         return repeatedReads;
     }
 
+    public long answeredReads() {
+        return answeredReads;
+    }
+
     /** Ends the unit if its connection is closed. */
     static boolean isWanted(Unit unit) {
         boolean gone = unit.caller().isGone();
@@ -126,6 +131,10 @@ public final class Steps {
 
     void readIsRepeated() {
         repeatedReads++;
+    }
+
+    void readIsAnswered() {
+        answeredReads++;
     }
 
     HeldValues values() {

@@ -55,6 +55,9 @@ public interface Store {
 
     CompletableFuture<Snapshot> read(DatabaseKey key, Duration timeout);
 
+    /** Whether any node answers. A refusal counts too, unless that node is starting or stopping. */
+    CompletableFuture<Boolean> probe(Duration timeout);
+
     /** The keys with the prefix, in the unsigned order of their hashes. Each call of the supplier blocks while it reads the next page. */
     Supplier<Listing> scan(int database, long firstHash, Bytes prefix, int pageSize, boolean withValues);
 }

@@ -183,11 +183,13 @@ class GatewayTest {
         gateway.awaitMetric("commands_total", count -> count == 3);
         await().until(() -> network.held() == 1);
         assertThat(gateway.http("/servingz")).startsWith("HTTP/1.1 200");
+        assertThat(gateway.http("/readyz")).startsWith("HTTP/1.1 200");
         assertThat(gateway.http("/other")).startsWith("HTTP/1.1 404");
 
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(gateway.running()::close);
         assertThat(idle.isClosedByServer()).isTrue();
         assertThat(gateway.http("/servingz")).startsWith("HTTP/1.1 503");
+        assertThat(gateway.http("/readyz")).startsWith("HTTP/1.1 503");
         busy.send("SET c 3");
         network.open();
 
