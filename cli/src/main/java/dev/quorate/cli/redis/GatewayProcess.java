@@ -127,6 +127,7 @@ final class GatewayProcess {
     private Gateway listen(GatewaySettings settings, QuorateClient client) {
         SdkStore store = new SdkStore(client, options.buckets, options.deadline);
         store.connect();
+        StartChecks.scripts(Interpreter::loadLibrary, this::log);
         try {
             return new Gateway(settings, store, Interpreter::open, this::log);
         } catch (IOException unusable) {

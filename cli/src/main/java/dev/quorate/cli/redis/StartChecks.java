@@ -1,5 +1,6 @@
 package dev.quorate.cli.redis;
 
+import dev.quorate.redis.commands.Refusal;
 import dev.quorate.certificates.Pem;
 import dev.quorate.certificates.PemException;
 import dev.quorate.cli.connect.Levels;
@@ -82,8 +83,18 @@ final class StartChecks {
         int limitBytes = cluster.limits().getMaxRecordBytes();
         if (limitBytes < KeyState.LARGEST_RECORD_BYTES) {
             log.accept(
-                    "warning: the cluster takes at most " + limitBytes + " bytes for a key with its value or hash, and"
+                    "warning: the cluster takes at most " + limitBytes + " bytes for a key with its whole value, and"
                             + " sessions and cached pages are often larger; to take more, set replication.maxRecord to 1MiB on all nodes");
+        }
+    }
+
+    /** Sessions and most caches need no scripts, so the gateway starts without them. */
+    static void scripts(Runnable loadLua, Consumer<String> log) {
+        try {
+            loadLua.run();
+        } catch (Refusal unusable) {
+            log.accept("warning: scripts cannot run, so locks and rate limiters will fail with this error: "
+                    + unusable.getMessage());
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.quorate.cli.redis;
 
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.scripts.Interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,5 +49,19 @@ final class StartChecksTest {
         assertThatThrownBy(() -> warnings("web", 1 << 20)).hasMessageContaining("has a separator");
         bucket.setType(BucketType.BUCKET_TYPE_LATEST);
         assertThatThrownBy(() -> warnings("web", 1 << 20)).hasMessageContaining("has the type latest");
+    }
+
+    @Test
+    void aMachineOnWhichScriptsCannotRunIsWarnedOf() {
+        List<String> log = new ArrayList<>();
+        StartChecks.scripts(Interpreter::loadLibrary, log::add);
+        assertThat(log).isEmpty();
+
+        StartChecks.scripts(
+                () -> {
+                    throw new Refusal(Refusal.Kind.FAILED, "loading Lua", "the gateway cannot load Lua from /tmp");
+                },
+                log::add);
+        assertThat(log).singleElement().asString().startsWith("warning: scripts cannot run").endsWith("Lua from /tmp");
     }
 }

@@ -25,6 +25,15 @@ public interface Interpreter extends AutoCloseable {
     }
 
     /**
+     * Loads Lua's native library, on any thread. Otherwise the first script does that.
+     *
+     * @throws Refusal if no script can run on this machine
+     */
+    static void loadLibrary() {
+        LuaLibrary.newState().close();
+    }
+
+    /**
      * It is called before each run. The script keeps its bytecode.
      *
      * @throws CommandError with the text of Redis, if the source does not compile

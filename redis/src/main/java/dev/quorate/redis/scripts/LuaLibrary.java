@@ -1,5 +1,6 @@
 package dev.quorate.redis.scripts;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.redis.commands.Refusal;
 import java.io.File;
 import java.io.IOException;
@@ -17,26 +18,52 @@ import party.iroiro.luajava.lua51.Lua51;
 final class LuaLibrary {
     private static final String TEMPORARY_FOLDER = "java.io.tmpdir";
 
-    private static boolean loaded;
+    private static final LuaLibrary OF_PROCESS = new LuaLibrary(LuaLibrary::loadBelow);
 
-    private LuaLibrary() {}
+    interface Loader {
+        void loadBelow(String temporaryFolder) throws IOException;
+    }
 
-    /** @throws Refusal if the library cannot be loaded; the next call tries again */
-    static synchronized Lua newState() {
-        if (!loaded) {
-            String shared = System.getProperty(TEMPORARY_FOLDER);
-            try {
-                loadBelow(shared);
-            } catch (IOException | LinkageError unusable) {
-                throw new Refusal(
-                        Refusal.Kind.FAILED,
-                        "loading Lua from " + shared,
-                        "the gateway cannot load Lua from " + shared + " (" + unusable
-                                + "); nothing was written. Start it with KVCTL_OPTS=-Djava.io.tmpdir=FOLDER, a writable folder that allows programs");
-            }
-            loaded = true;
-        }
+    private final Loader loader;
+    private boolean loaded;
+    private @Nullable Refusal unloadable;
+
+    LuaLibrary(Loader loader) {
+        this.loader = loader;
+    }
+
+    /** @throws Refusal if the library cannot be loaded */
+    static Lua newState() {
+        OF_PROCESS.load();
         return new Lua51();
+    }
+
+    /** Once the binding has failed, it is not asked again: it tries other folders too, and each attempt can leave a copy of the library there. */
+    synchronized void load() {
+        if (unloadable != null) {
+            throw unloadable;
+        }
+        if (loaded) {
+            return;
+        }
+        String shared = System.getProperty(TEMPORARY_FOLDER);
+        try {
+            loader.loadBelow(shared);
+            loaded = true;
+        } catch (IOException noFolder) {
+            throw refusal(shared, noFolder);
+        } catch (LinkageError refused) {
+            unloadable = refusal(shared, refused);
+            throw unloadable;
+        }
+    }
+
+    private static Refusal refusal(String folder, Throwable cause) {
+        return new Refusal(
+                Refusal.Kind.FAILED,
+                "loading Lua from " + folder,
+                "the gateway cannot load Lua from " + folder + " (" + cause
+                        + "); nothing was written. Start it with KVCTL_OPTS=-Djava.io.tmpdir=FOLDER, a writable folder that allows programs");
     }
 
     private static void loadBelow(String shared) throws IOException {

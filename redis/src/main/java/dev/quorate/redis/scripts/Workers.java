@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that run scripts, each with its own {@link Interpreter}. Threads and interpreters start with their first script, so a gateway without scripts
- * loads no Lua. The queue holds at most one task for each running step.
+ * The threads that run scripts, each with its own {@link Interpreter}. Threads and interpreters start with their first script. The queue
+ * holds at most one task for each running step.
  */
 public final class Workers implements Executor, AutoCloseable {
     private static final int MOST_THREADS = 4;
