@@ -1,5 +1,7 @@
 package dev.quorate.cli;
 
+import java.util.List;
+import dev.quorate.redis.commands.ScoredMember;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -157,6 +159,33 @@ final class RedisImportTest {
                 .isEqualTo(ValueFormat.ofString(hash).array())
                 .isNotEqualTo(hash.array());
         assertThat(node.values("web", "plain")).containsExactly("text");
+    }
+
+    @Test
+    void aLinearizableBucketGetsSortedSetsAndListsButNoSets() {
+        addLinearizable("web");
+        redis.zadd("calls", Map.of("late", Double.POSITIVE_INFINITY, "b", 0.1, "a", 0.1));
+        redis.rpush("times", "3", "", "3");
+        long endSeconds = Instant.now().getEpochSecond() + DAY_SECONDS;
+        redis.expireAt("times", endSeconds);
+        redis.sadd("tags", "a");
+        redis.rpush("wide", "x".repeat(17 << 20));
+        redis.eval("for i = 1, 90000 do redis.call('ZADD', KEYS[1], i, i) end", 1, "long");
+
+        Run run = kvctl(PASSWORD, "redis://127.0.0.1:" + port + " --bucket web");
+
+        assertThat(run.out()).as("%s", run).contains("2 rows imported, 2 failed", "1 key of the type set");
+        assertThat(run.err()).contains("wide: the list takes", "long: the sorted set has 90000 members");
+        assertThat(node.siblings("web", ByteString.copyFromUtf8("calls")).get(0).getValue().toByteArray())
+                .isEqualTo(ValueFormat.ofSortedSet(List.of(
+                                new ScoredMember(0.1, Bytes.utf8("a")),
+                                new ScoredMember(0.1, Bytes.utf8("b")),
+                                new ScoredMember(Double.POSITIVE_INFINITY, Bytes.utf8("late"))))
+                        .array());
+        Sibling times = node.siblings("web", ByteString.copyFromUtf8("times")).get(0);
+        assertThat(times.getValue().toByteArray())
+                .isEqualTo(ValueFormat.ofList(List.of(Bytes.utf8("3"), Bytes.EMPTY, Bytes.utf8("3"))).array());
+        assertThat(times.getExpireTime().getSeconds()).isBetween(endSeconds - 1, latestEndSeconds());
     }
 
     @Test

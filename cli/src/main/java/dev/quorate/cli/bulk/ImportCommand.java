@@ -70,7 +70,7 @@ public final class ImportCommand extends KvctlCommand {
             names = "--from",
             paramLabel = "URL",
             description =
-                    "Read the strings of Redis or Valkey at redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or with TLS at rediss://. The password may be in REDISCLI_AUTH instead. A linearizable bucket also gets the hashes, for 'kvctl redis'.")
+                    "Read the strings of Redis or Valkey at redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or with TLS at rediss://. The password may be in REDISCLI_AUTH instead. A linearizable bucket also gets the hashes, sorted sets and lists, for 'kvctl redis'.")
     private @Nullable String from;
 
     @Option(

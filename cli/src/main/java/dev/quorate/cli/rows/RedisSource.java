@@ -42,7 +42,7 @@ import redis.clients.jedis.resps.ScanResult;
 
 /**
  * Reads the strings of one database of a running Redis or Valkey, and counts its keys of other types. For a bucket that the gateway can serve, it reads
- * hashes too, and gives all values in the gateway's format. It changes nothing in Redis.
+ * hashes, sorted sets and lists too, and gives all values in the gateway's format. It changes nothing in Redis.
  */
 public final class RedisSource {
     private static final int PAGE_KEYS = 500;
@@ -63,7 +63,7 @@ public final class RedisSource {
 
     private record Found(ByteString key, Response<String> type, Response<Long> bytes) {}
 
-    private record Wanted(List<Found> strings, List<ByteString> hashes) {}
+    private record Wanted(List<Found> strings, List<RedisCollections.TypedKey> collections) {}
 
     private record Fetched(ByteString key, Response<byte[]> value, Response<Long> ttlMillis) {}
 
@@ -126,8 +126,8 @@ public final class RedisSource {
         RedisConnection redis = new RedisConnection(
                 () -> new Jedis(new HostAndPort(url.host(), url.port()), config),
                 new RedisChecks(origin, url.database(), allowStale, sink));
-        RedisHashes hashes =
-                new RedisHashes(redis, origin, sink, (key, cause) -> reject(key, url.withoutPassword(cause), sink));
+        RedisCollections collections =
+                new RedisCollections(redis, origin, sink, (key, cause) -> reject(key, url.withoutPassword(cause), sink));
         try (redis) {
             Page page = redis.read(open -> page(open, ScanParams.SCAN_POINTER_START_BINARY));
             while (true) {
@@ -136,7 +136,7 @@ public final class RedisSource {
                         wanted.strings(), found -> found.bytes().get().intValue())) {
                     pass(redis.read(open -> fetch(open, batch)), sink);
                 }
-                hashes.read(wanted.hashes());
+                collections.read(wanted.collections());
                 if (page.scan().isCompleteIteration()) {
                     return;
                 }
@@ -163,8 +163,9 @@ public final class RedisSource {
         for (Found found : all) {
             try {
                 String type = found.type().get();
-                if (type.equals("hash") && sink.suitsGateway()) {
-                    wanted.hashes().add(found.key());
+                RedisCollectionType collection = RedisCollectionType.named(type);
+                if (collection != null && sink.suitsGateway()) {
+                    wanted.collections().add(new RedisCollections.TypedKey(found.key(), collection));
                 } else if (!type.equals("string")) {
                     countOther(type, found.key(), sink);
                 } else if (found.bytes().get() > LARGEST_VALUE_BYTES) {
@@ -186,9 +187,9 @@ public final class RedisSource {
     private void countOther(String type, ByteString key, RowSink sink) {
         // "none" is the type of a key that has ended since the scan.
         if (!type.equals("none") && otherTypes.merge(type, 1L, Long::sum) <= NAMED_PER_TYPE) {
-            String why = type.equals("hash")
-                    ? "only a linearizable bucket without a separator takes hashes, for 'kvctl redis'"
-                    : "it is neither a string nor a hash";
+            String why = RedisCollectionType.named(type) != null
+                    ? "only a linearizable bucket without a separator takes this type, for 'kvctl redis'"
+                    : "it is no string, hash, sorted set or list";
             sink.warn(origin, "the " + type + " " + new Key(key) + " is not imported, because " + why);
         }
     }

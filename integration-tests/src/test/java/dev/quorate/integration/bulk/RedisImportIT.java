@@ -45,7 +45,7 @@ import redis.clients.jedis.Transaction;
 final class RedisImportIT {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    private static final List<String> EXPIRING = List.of("session", "limit");
+    private static final List<String> EXPIRING = List.of("session", "limit", "calls", "times");
 
     @TempDir
     private Path folder;
@@ -71,12 +71,12 @@ final class RedisImportIT {
             long startMillis = System.currentTimeMillis();
             Ended imported = cluster.kvctl("import", "--from", "redis://127.0.0.1:" + port, "--bucket", web);
             long tookMillis = System.currentTimeMillis() - startMillis;
-            assertThat(imported.out()).as("%s", imported).isEqualTo("7 rows imported\n");
+            assertThat(imported.out()).as("%s", imported).isEqualTo("9 rows imported\n");
 
             try (QuorateClient client = cluster.client();
                     Gateway gateway = gatewayAt(client, web);
                     Jedis moved = connect(gateway.port())) {
-                assertThat(contents(moved)).hasSize(7).isEqualTo(contents(former));
+                assertThat(contents(moved)).hasSize(9).isEqualTo(contents(former));
                 for (String key : EXPIRING) {
                     // The remaining life counts from when the import gets it.
                     assertThat(lastMillisOf(key, moved)).as(key).isBetween(lastMillis, lastMillis + tookMillis);
@@ -98,15 +98,22 @@ final class RedisImportIT {
         redis.hset("limit", "hits", "41");
         redis.hset("profile", Map.of("name", "alice", "", ""));
         redis.hset(bytes("profile"), allBytes, allBytes);
+        redis.zadd("calls", Map.of("a", 1_798_761_600_123_456.0, "b", 0.1, "", Double.NEGATIVE_INFINITY));
+        redis.rpush("times", "3", "", "1");
         EXPIRING.forEach(key -> redis.pexpireAt(key, lastMillis));
     }
 
-    /** For each key, its type, whether it expires, and its string or its fields. */
+    /** For each key, its type, whether it expires, and its content. */
     private static Map<String, List<Object>> contents(Jedis redis) {
         Map<String, List<Object>> contents = new HashMap<>();
         for (byte[] key : redis.keys(bytes("*"))) {
             String type = redis.type(key);
-            Object value = type.equals("hash") ? fields(redis.hgetAll(key)) : text(redis.get(key));
+            Object value = switch (type) {
+                case "hash" -> fields(redis.hgetAll(key));
+                case "zset" -> redis.zrangeWithScores(key, 0, -1);
+                case "list" -> Stream.of(0, 1, 2, 3).map(index -> redis.lindex(text(key), index)).toList();
+                default -> text(redis.get(key));
+            };
             contents.put(text(key), List.of(type, redis.pttl(key) >= 0, value));
         }
         return contents;
