@@ -37,6 +37,14 @@ def test_bulk_calls() -> None:
     assert cache.keys("*") == ["b"]
 
 
+def test_bulk_calls_of_more_than_10000_arguments() -> None:
+    pages = [f"page:{n}" for n in range(5001)]
+    cache.set_many(dict.fromkeys(pages, "text"), timeout=3600)
+    assert len(cache.get_many(pages[::100])) == 51
+    assert cache.delete_pattern("page:*") == 5001
+    assert cache.keys("*") == []
+
+
 def test_a_lock_has_one_holder() -> None:
     with cache.lock("report", timeout=3600):
         assert not cache.lock("report").acquire(blocking=False)

@@ -1,16 +1,18 @@
-"""Flask-Limiter with its default strategy, the fixed window."""
+"""Flask-Limiter with its default strategy, the fixed window, and with the moving window, which keeps a list."""
 
 import os
 import uuid
 
+import pytest
 from flask import Flask
 from flask_limiter import Limiter
 
 
-def test_the_fourth_request_is_refused() -> None:
+@pytest.mark.parametrize("strategy", ["fixed-window", "moving-window"])
+def test_the_fourth_request_is_refused(strategy: str) -> None:
     app = Flask(__name__)
     visitor = uuid.uuid4().hex
-    limiter = Limiter(lambda: visitor, app=app, storage_uri=os.environ["REDIS_URL"], headers_enabled=True)
+    limiter = Limiter(lambda: visitor, app=app, storage_uri=os.environ["REDIS_URL"], strategy=strategy, headers_enabled=True)
 
     @app.route("/")
     @limiter.limit("3 per day")

@@ -19,10 +19,8 @@ check() {
     need tclsh
     cp -r tests "$scratch"
     cd "$scratch"
-    # These send refused commands outside any test that could be skipped: two loops prepare tests of HRANDFIELD with CONFIG, and two tests of HVALS
-    # compute their expected result with it.
-    sed -e '/^    foreach {type contents} "/,/^    }/d' -e '/^    test {HVALS /,/^    }/d' \
-        "$installed/tests/unit/type/hash.tcl" >tests/unit/type/hash.tcl
+    # Two loops prepare tests of HRANDFIELD with CONFIG, outside any test that could be skipped.
+    sed -e '/^    foreach {type contents} "/,/^    }/d' "$installed/tests/unit/type/hash.tcl" >tests/unit/type/hash.tcl
     # The harness sends DEBUG LOG before each test and ignores the refusal, but RedisLibrariesIT allows no refusals.
     sed '/debug log "### Starting test/d' "$installed/tests/support/test.tcl" >tests/support/test.tcl
     sed -E '/^(#|$)/d' "$suite/skipped.txt" >skipped
