@@ -1,7 +1,5 @@
 package dev.quorate.cli;
 
-import java.util.List;
-import dev.quorate.redis.commands.ScoredMember;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +15,7 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.redis.commands.ScoredMember;
 import dev.quorate.redis.commands.ValueFormat;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.testing.FreePorts;
@@ -33,6 +32,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -176,7 +176,10 @@ final class RedisImportTest {
 
         assertThat(run.out()).as("%s", run).contains("2 rows imported, 2 failed", "1 key of the type set");
         assertThat(run.err()).contains("wide: the list takes", "long: the sorted set has 90000 members");
-        assertThat(node.siblings("web", ByteString.copyFromUtf8("calls")).get(0).getValue().toByteArray())
+        assertThat(node.siblings("web", ByteString.copyFromUtf8("calls"))
+                        .get(0)
+                        .getValue()
+                        .toByteArray())
                 .isEqualTo(ValueFormat.ofSortedSet(List.of(
                                 new ScoredMember(0.1, Bytes.utf8("a")),
                                 new ScoredMember(0.1, Bytes.utf8("b")),
@@ -184,7 +187,8 @@ final class RedisImportTest {
                         .array());
         Sibling times = node.siblings("web", ByteString.copyFromUtf8("times")).get(0);
         assertThat(times.getValue().toByteArray())
-                .isEqualTo(ValueFormat.ofList(List.of(Bytes.utf8("3"), Bytes.EMPTY, Bytes.utf8("3"))).array());
+                .isEqualTo(ValueFormat.ofList(List.of(Bytes.utf8("3"), Bytes.EMPTY, Bytes.utf8("3")))
+                        .array());
         assertThat(times.getExpireTime().getSeconds()).isBetween(endSeconds - 1, latestEndSeconds());
     }
 

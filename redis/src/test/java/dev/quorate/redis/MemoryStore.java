@@ -1,8 +1,5 @@
 package dev.quorate.redis;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.OptionalLong;
 import static dev.quorate.sdk.QuorateException.Reason.OUTCOME_UNKNOWN;
 
 import dev.quorate.redis.commands.KeyState;
@@ -11,8 +8,11 @@ import dev.quorate.redis.steps.DatabaseKey;
 import dev.quorate.redis.steps.Store;
 import dev.quorate.sdk.QuorateException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,7 +107,8 @@ public final class MemoryStore implements Store {
                 page.add(stored.next());
             }
             scanned.addAndGet(page.size());
-            OptionalLong next = stored.hasNext() ? OptionalLong.of(page.get(pageSize - 1).hash()) : OptionalLong.empty();
+            OptionalLong next =
+                    stored.hasNext() ? OptionalLong.of(page.get(pageSize - 1).hash()) : OptionalLong.empty();
             page.removeIf(listed -> present(new DatabaseKey(database, listed.key())) == null);
             return new Listing(page, next);
         };

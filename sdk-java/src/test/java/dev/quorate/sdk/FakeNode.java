@@ -1,6 +1,5 @@
 package dev.quorate.sdk;
 
-import java.math.BigInteger;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
@@ -41,6 +40,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashMap;

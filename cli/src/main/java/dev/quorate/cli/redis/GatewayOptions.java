@@ -59,8 +59,9 @@ final class GatewayOptions {
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "Serve /metrics for Prometheus, /readyz for load balancers and /servingz for checks of liveness,"
- + " without a password or TLS.")
+            description =
+                    "Serve /metrics for Prometheus, /readyz for load balancers and /servingz for checks of liveness,"
+                            + " without a password or TLS.")
     @Nullable
     String metrics;
 

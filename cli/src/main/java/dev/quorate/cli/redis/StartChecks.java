@@ -1,6 +1,5 @@
 package dev.quorate.cli.redis;
 
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.certificates.Pem;
 import dev.quorate.certificates.PemException;
 import dev.quorate.cli.connect.Levels;
@@ -11,6 +10,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.redis.commands.KeyState;
+import dev.quorate.redis.commands.Refusal;
 import dev.quorate.sdk.QuorateClient;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

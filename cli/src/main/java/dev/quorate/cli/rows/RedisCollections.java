@@ -58,7 +58,9 @@ final class RedisCollections {
 
     private List<TypedKey> withFewElements(List<TypedKey> keys) {
         List<TypedKey> few = new ArrayList<>();
-        for (var asked : ask(keys, (pipeline, typed) -> typed.type().count(pipeline, typed.key().toByteArray()))) {
+        for (var asked : ask(
+                keys,
+                (pipeline, typed) -> typed.type().count(pipeline, typed.key().toByteArray()))) {
             long count = orElse(asked.answer(), 0L);
             RedisCollectionType type = asked.about().type();
             if (count > RedisSource.LARGEST_VALUE_BYTES / type.elementBytes) {
@@ -73,7 +75,8 @@ final class RedisCollections {
     /** A key whose memory the server does not tell counts as large, so it is fetched alone. */
     private List<Asked<TypedKey, Integer>> measured(List<TypedKey> keys) {
         List<Asked<TypedKey, Integer>> sizes = new ArrayList<>();
-        for (var asked : ask(keys, (pipeline, typed) -> pipeline.memoryUsage(typed.key().toByteArray(), 0))) {
+        for (var asked :
+                ask(keys, (pipeline, typed) -> pipeline.memoryUsage(typed.key().toByteArray(), 0))) {
             long bytes = orElse(asked.answer(), (long) MOST_MEMORY_BYTES);
             if (bytes > MOST_MEMORY_BYTES) {
                 rejectAsTooLarge(asked.about(), "takes " + bytes + " bytes in Redis");
@@ -86,7 +89,8 @@ final class RedisCollections {
 
     private List<Fetched> fetch(List<TypedKey> keys) {
         BiFunction<Pipeline, TypedKey, Answers> question = (pipeline, typed) -> new Answers(
-                typed.type().fetch(pipeline, typed.key().toByteArray()), pipeline.pttl(typed.key().toByteArray()));
+                typed.type().fetch(pipeline, typed.key().toByteArray()),
+                pipeline.pttl(typed.key().toByteArray()));
         List<Fetched> all = new ArrayList<>();
         for (var asked : ask(keys, question)) {
             try {
@@ -121,10 +125,12 @@ final class RedisCollections {
 
     /** Single fields can expire from Redis 7.4 and Valkey 9 on. Earlier servers refuse the question. */
     private List<ByteString> withExpiringFields(List<Fetched> all) {
-        List<Fetched> hashes =
-                all.stream().filter(fetched -> !fetched.content().fields().isEmpty()).toList();
+        List<Fetched> hashes = all.stream()
+                .filter(fetched -> !fetched.content().fields().isEmpty())
+                .toList();
         return ask(hashes, (pipeline, hash) -> pipeline.hpttl(hash.key().toByteArray(), hash.fields())).stream()
-                .filter(asked -> orElse(asked.answer(), List.<Long>of()).stream().anyMatch(ttlMillis -> ttlMillis >= 0))
+                .filter(asked ->
+                        orElse(asked.answer(), List.<Long>of()).stream().anyMatch(ttlMillis -> ttlMillis >= 0))
                 .map(asked -> asked.about().key())
                 .toList();
     }

@@ -126,8 +126,8 @@ public final class RedisSource {
         RedisConnection redis = new RedisConnection(
                 () -> new Jedis(new HostAndPort(url.host(), url.port()), config),
                 new RedisChecks(origin, url.database(), allowStale, sink));
-        RedisCollections collections =
-                new RedisCollections(redis, origin, sink, (key, cause) -> reject(key, url.withoutPassword(cause), sink));
+        RedisCollections collections = new RedisCollections(
+                redis, origin, sink, (key, cause) -> reject(key, url.withoutPassword(cause), sink));
         try (redis) {
             Page page = redis.read(open -> page(open, ScanParams.SCAN_POINTER_START_BINARY));
             while (true) {

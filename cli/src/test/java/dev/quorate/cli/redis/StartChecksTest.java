@@ -1,7 +1,5 @@
 package dev.quorate.cli.redis;
 
-import dev.quorate.redis.commands.Refusal;
-import dev.quorate.redis.scripts.Interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,8 @@ import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Limits;
 import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.scripts.Interpreter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +62,10 @@ final class StartChecksTest {
                     throw new Refusal(Refusal.Kind.FAILED, "loading Lua", "the gateway cannot load Lua from /tmp");
                 },
                 log::add);
-        assertThat(log).singleElement().asString().startsWith("warning: scripts cannot run").endsWith("Lua from /tmp");
+        assertThat(log)
+                .singleElement()
+                .asString()
+                .startsWith("warning: scripts cannot run")
+                .endsWith("Lua from /tmp");
     }
 }

@@ -111,7 +111,10 @@ final class RedisImportIT {
             Object value = switch (type) {
                 case "hash" -> fields(redis.hgetAll(key));
                 case "zset" -> redis.zrangeWithScores(key, 0, -1);
-                case "list" -> Stream.of(0, 1, 2, 3).map(index -> redis.lindex(text(key), index)).toList();
+                case "list" ->
+                    Stream.of(0, 1, 2, 3)
+                            .map(index -> redis.lindex(text(key), index))
+                            .toList();
                 default -> text(redis.get(key));
             };
             contents.put(text(key), List.of(type, redis.pttl(key) >= 0, value));

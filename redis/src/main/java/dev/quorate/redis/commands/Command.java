@@ -67,7 +67,10 @@ public enum Command {
     ZADD(Group.SORTED_SETS, -4, SortedSetCommands::add),
     ZREM(Group.SORTED_SETS, -3, oneKey(SortedSetCommands::remove)),
     ZSCORE(Group.SORTED_SETS, 3, oneKey(SortedSetCommands::score)),
-    ZCARD(Group.SORTED_SETS, 2, oneKey((request, key) -> Reply.of(key.sortedSet().size()))),
+    ZCARD(
+            Group.SORTED_SETS,
+            2,
+            oneKey((request, key) -> Reply.of(key.sortedSet().size()))),
     ZCOUNT(Group.SORTED_SETS, 4, oneKey(SortedSetCommands::count)),
     ZRANGE(Group.SORTED_SETS, -4, request -> SortedSetCommands.range(request, /* reversed= */ false)),
     ZREVRANGE(Group.SORTED_SETS, -4, request -> SortedSetCommands.range(request, /* reversed= */ true)),

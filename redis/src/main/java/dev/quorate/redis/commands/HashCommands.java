@@ -44,11 +44,13 @@ final class HashCommands {
     }
 
     static Reply names(List<Bytes> request, KeyState key) {
-        return new Reply.Array(key.hash().fields().keySet().stream().map(Reply::of).toList());
+        return new Reply.Array(
+                key.hash().fields().keySet().stream().map(Reply::of).toList());
     }
 
     static Reply values(List<Bytes> request, KeyState key) {
-        return new Reply.Array(key.hash().fields().values().stream().map(Reply::of).toList());
+        return new Reply.Array(
+                key.hash().fields().values().stream().map(Reply::of).toList());
     }
 
     /** It answers in one page, whatever the cursor is, as Redis does for a small hash. Redis reads the options only if the key exists. */
@@ -97,7 +99,8 @@ final class HashCommands {
     }
 
     private static Predicate<Bytes> matcher(Glob pattern, HashContent hash) {
-        long nameBytes = hash.fields().keySet().stream().mapToLong(Bytes::length).sum();
+        long nameBytes =
+                hash.fields().keySet().stream().mapToLong(Bytes::length).sum();
         if (nameBytes * pattern.length() > MOST_STEPS_OF_MATCH) {
             throw Refusal.limit(
                     "the pattern of HSCAN",

@@ -1,11 +1,11 @@
 package dev.quorate.redis.commands;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.quorate.redis.protocol.Bytes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -69,7 +69,8 @@ public final class ValueFormat {
      */
     @SuppressWarnings("ByteBufferBackingArray") // As above.
     public static Bytes ofSortedSet(List<ScoredMember> members) {
-        ByteBuffer out = header(ZSET, members.stream().mapToInt(ValueFormat::memberBytes).reduce(0, Math::addExact));
+        ByteBuffer out =
+                header(ZSET, members.stream().mapToInt(ValueFormat::memberBytes).reduce(0, Math::addExact));
         members.forEach(member -> putPiece(out.putDouble(member.score()), member.name()));
         return Bytes.wrap(out.array());
     }
@@ -77,7 +78,8 @@ public final class ValueFormat {
     /** From the head to the tail, each element behind its length. */
     @SuppressWarnings("ByteBufferBackingArray") // As above.
     public static Bytes ofList(List<Bytes> elements) {
-        ByteBuffer out = header(LIST, elements.stream().mapToInt(ValueFormat::elementBytes).reduce(0, Math::addExact));
+        ByteBuffer out = header(
+                LIST, elements.stream().mapToInt(ValueFormat::elementBytes).reduce(0, Math::addExact));
         elements.forEach(element -> putPiece(out, element));
         return Bytes.wrap(out.array());
     }
@@ -121,7 +123,8 @@ public final class ValueFormat {
         do {
             double score = in.remaining() < Double.BYTES ? Double.NaN : in.getDouble();
             ScoredMember member = new ScoredMember(score, piece(in));
-            boolean ascends = members.isEmpty() || members.get(members.size() - 1).compareTo(member) < 0;
+            boolean ascends =
+                    members.isEmpty() || members.get(members.size() - 1).compareTo(member) < 0;
             if (Double.isNaN(score) || Double.compare(score, member.score()) != 0 || !ascends) {
                 throw unreadable();
             }

@@ -1,7 +1,5 @@
 package dev.quorate.redis.protocol;
 
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
@@ -10,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -260,7 +260,8 @@ public final class RequestDecoder {
     }
 
     private Event notAnArray() {
-        return malformed("a command must be an array of bulk strings; the only inline commands are PING, INFO, AUTH and QUIT");
+        return malformed(
+                "a command must be an array of bulk strings; the only inline commands are PING, INFO, AUTH and QUIT");
     }
 
     private Event malformed(String cause) {

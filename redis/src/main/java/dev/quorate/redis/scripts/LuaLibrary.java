@@ -1,6 +1,5 @@
 package dev.quorate.redis.scripts;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.redis.commands.Refusal;
 import java.io.File;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import party.iroiro.luajava.Lua;
 import party.iroiro.luajava.lua51.Lua51;
 

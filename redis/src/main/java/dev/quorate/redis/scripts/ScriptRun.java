@@ -1,11 +1,11 @@
 package dev.quorate.redis.scripts;
 
-import dev.quorate.redis.protocol.NumberText;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TNUMBER;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TSTRING;
 
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.NumberText;
 import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.protocol.SizeLimit;
 import java.util.ArrayList;

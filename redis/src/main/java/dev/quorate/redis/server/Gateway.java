@@ -152,8 +152,10 @@ public final class Gateway implements AutoCloseable {
         });
         channel.pipeline()
                 .addLast(new HttpServerCodec())
-                .addLast(
-                        new MetricsEndpoint(() -> MetricsText.of(services, connections.size(), readiness.isReady()), () -> !stopping.get(), readiness));
+                .addLast(new MetricsEndpoint(
+                        () -> MetricsText.of(services, connections.size(), readiness.isReady()),
+                        () -> !stopping.get(),
+                        readiness));
     }
 
     private void checkDrained() {

@@ -57,7 +57,8 @@ final class MetricsEndpoint extends SimpleChannelInboundHandler<HttpObject> {
         return readiness.isReady()
                 ? response(OK, "ready\n")
                 : response(
-                        SERVICE_UNAVAILABLE, "no node has answered for " + Readiness.MOST_SILENT_SECONDS + " seconds\n");
+                        SERVICE_UNAVAILABLE,
+                        "no node has answered for " + Readiness.MOST_SILENT_SECONDS + " seconds\n");
     }
 
     private static FullHttpResponse response(HttpResponseStatus status, String text) {

@@ -1,6 +1,5 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.CommandError;
 import dev.quorate.redis.commands.Glob;
@@ -11,6 +10,7 @@ import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Protocol;
 import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.protocol.RequestDecoder;
+import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.steps.Job;
 import dev.quorate.redis.steps.PlanJob;
 import java.util.List;
@@ -89,7 +89,8 @@ final class Session {
     private static void requireSize(Command command, RequestDecoder.Request request) {
         String excess = command.isBulk()
                 ? null
-                : SizeLimit.ORDINARY.excess(request.wireBytes(), request.arguments().size());
+                : SizeLimit.ORDINARY.excess(
+                        request.wireBytes(), request.arguments().size());
         if (excess != null) {
             throw Refusal.limit("the size of a command", "the command " + excess);
         }

@@ -1,10 +1,10 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.RequestDecoder;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.quorate.redis.steps;
 
-import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.commands.Plan;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -32,7 +32,13 @@ final class Refusals {
             return false;
         }
         return switch (failure.reason()) {
-            case CONNECT_FAILED, CONNECTION_LOST, DEADLINE, CLIENT_CLOSED, CLUSTER_MISMATCH, NODE_STARTING, NODE_DRAINING -> false;
+            case CONNECT_FAILED,
+                    CONNECTION_LOST,
+                    DEADLINE,
+                    CLIENT_CLOSED,
+                    CLUSTER_MISMATCH,
+                    NODE_STARTING,
+                    NODE_DRAINING -> false;
             default -> !"client".equals(failure.details().get("where"));
         };
     }

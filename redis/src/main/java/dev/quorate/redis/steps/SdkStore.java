@@ -1,8 +1,5 @@
 package dev.quorate.redis.steps;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
-import java.util.function.Supplier;
 import dev.quorate.redis.commands.KeyState;
 import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
@@ -19,9 +16,12 @@ import dev.quorate.sdk.WriteOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The store as the Java SDK provides it, with a linearizable bucket for each database. */
@@ -104,7 +104,8 @@ public final class SdkStore implements Store {
                     Bytes.wrap(entry.keyBytes()),
                     withValues ? entry.versioned().valueOrNull() : null));
         }
-        return new Listing(keys, scan.nextHash().stream().mapToLong(SdkStore::firstBits).findFirst());
+        return new Listing(
+                keys, scan.nextHash().stream().mapToLong(SdkStore::firstBits).findFirst());
     }
 
     private static long firstBits(byte[] hash) {

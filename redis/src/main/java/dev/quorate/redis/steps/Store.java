@@ -5,8 +5,8 @@ import dev.quorate.redis.protocol.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What steps and scans need of the cluster. Futures may complete on any thread. Calls fail with the SDK's exceptions. */

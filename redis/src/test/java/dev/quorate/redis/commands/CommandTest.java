@@ -159,7 +159,13 @@ class CommandTest {
 
     /** Symfony passes a score to PEXPIREAT, and async-ratelimiter counts microseconds. */
     @ParameterizedTest
-    @CsvSource({"1798761600123, 1798761600123", "1.798761600123456e15, 1798761600123456", "1.10, 1.1", "-0, 0", "+INF, inf"})
+    @CsvSource({
+        "1798761600123, 1798761600123",
+        "1.798761600123456e15, 1798761600123456",
+        "1.10, 1.1",
+        "-0, 0",
+        "+INF, inf"
+    })
     void aWholeScoreHasAllItsDigits(String sent, String shown) {
         run("ZADD k " + sent + " a");
         assertThat(run("ZSCORE k a")).isEqualTo("$" + shown);

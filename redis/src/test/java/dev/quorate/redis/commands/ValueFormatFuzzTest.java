@@ -25,7 +25,8 @@ class ValueFormatFuzzTest {
                 .from(List.of(
                         ValueFormat.ofHash(fields).array(),
                         ValueFormat.ofSortedSet(members).array(),
-                        ValueFormat.ofList(List.of(Bytes.utf8("a"), Bytes.EMPTY)).array()));
+                        ValueFormat.ofList(List.of(Bytes.utf8("a"), Bytes.EMPTY))
+                                .array()));
     }
 
     private static Bytes rewritten(Bytes stored) {

@@ -1,6 +1,5 @@
 package dev.quorate.redis.protocol;
 
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,7 +55,9 @@ class RequestDecoderTest {
         String auth = "AUTH default " + "p".repeat(1024);
         assertThat(decode("ping\nPING\r\ninfo  replication\r\n" + auth + "\r\nQuit\r\n"))
                 .map(event -> ((Request) event).arguments())
-                .isEqualTo(Stream.of("ping", "PING", "info replication", auth, "Quit").map(Wire::request).toList());
+                .isEqualTo(Stream.of("ping", "PING", "info replication", auth, "Quit")
+                        .map(Wire::request)
+                        .toList());
         assertThat(decode(auth + "p".repeat(100))).singleElement().isInstanceOf(Malformed.class);
         assertThat(decode("INFO / HTTP/1.1\r\nHost: x\r\n\r\n" + PING))
                 .hasSize(2)

@@ -88,7 +88,8 @@ class BulkCallsTest {
         assertThat(client.send("DEL " + words(20_000, n -> "k" + n)).reply())
                 .isEqualTo("-ERR the command takes at least 3200168 bytes of memory for its 20001 arguments,"
                         + " more than the limit of 3145728; nothing was written");
-        assertThat(client.send("MULTI", large, "DEL " + words(5000, n -> "k" + n), "EXEC").replies(4))
+        assertThat(client.send("MULTI", large, "DEL " + words(5000, n -> "k" + n), "EXEC")
+                        .replies(4))
                 .satisfies(replies -> assertThat(replies.get(2)).startsWith("-ERR the transaction takes at least"))
                 .endsWith("-EXECABORT Transaction discarded because of previous errors.");
         // The second command could never get its memory while the first is queued.

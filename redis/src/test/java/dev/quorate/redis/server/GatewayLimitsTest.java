@@ -1,10 +1,10 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.protocol.SizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.redis.HeldNetwork;
 import dev.quorate.redis.RespClient;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

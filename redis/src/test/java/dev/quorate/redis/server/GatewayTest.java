@@ -145,7 +145,8 @@ class GatewayTest {
 
     @Test
     void theUsualCheckOfHaproxyPasses() throws IOException {
-        gateway.passwords = new Passwords(Bytes.utf8("a-password-of-some-length").array());
+        gateway.passwords =
+                new Passwords(Bytes.utf8("a-password-of-some-length").array());
         RespClient balancer = gateway.client();
         balancer.sendRaw("info replication\r\nAUTH a-password-of-some-length\r\nPING\r\ninfo replication\r\nQUIT\r\n");
 

@@ -196,7 +196,21 @@ final class RandomCommands {
             case "score" ->
                 random.nextInt(12) == 0
                         ? any("", "x", "nan", "1e999", "1e-999", "1d", "1e", ".", "(1", "--1")
-                        : any("0", "-0", "1", "1", "+2", "-1.5", ".1", "3.", "1E3", "1798761600123456", "1e22", "1.5e-7", "inf", "-Infinity");
+                        : any(
+                                "0",
+                                "-0",
+                                "1",
+                                "1",
+                                "+2",
+                                "-1.5",
+                                ".1",
+                                "3.",
+                                "1E3",
+                                "1798761600123456",
+                                "1e22",
+                                "1.5e-7",
+                                "inf",
+                                "-Infinity");
             case "bound" -> any("", "", "(") + (random.nextInt(3) == 0 ? any("-inf", "+inf") : filled("score"));
             case "rank" ->
                 random.nextInt(12) == 0

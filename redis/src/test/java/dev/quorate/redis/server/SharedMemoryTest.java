@@ -1,9 +1,9 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.protocol.SizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.redis.HeldNetwork;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;

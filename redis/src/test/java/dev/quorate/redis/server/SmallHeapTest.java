@@ -1,18 +1,18 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.protocol.SizeLimit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.redis.RespClient;
+import dev.quorate.redis.protocol.SizeLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,7 +115,8 @@ class SmallHeapTest {
     void itServesTheLargestBulkCallsAndRefusesLargerOnes() throws IOException {
         RespClient client = client();
         client.sendRaw("*100000\r\n");
-        Matcher refusal = Pattern.compile("^-ERR the command takes .* limit of (\\d+);").matcher(client.reply());
+        Matcher refusal =
+                Pattern.compile("^-ERR the command takes .* limit of (\\d+);").matcher(client.reply());
         assertThat(refusal.find()).isTrue();
         int limitBytes = Integer.parseInt(refusal.group(1));
         client = client();
@@ -138,7 +139,9 @@ class SmallHeapTest {
     }
 
     private static String keys(int count, String form) {
-        return IntStream.range(100_000, 100_000 + count).mapToObj(form::formatted).collect(Collectors.joining());
+        return IntStream.range(100_000, 100_000 + count)
+                .mapToObj(form::formatted)
+                .collect(Collectors.joining());
     }
 
     private RespClient client() throws IOException {

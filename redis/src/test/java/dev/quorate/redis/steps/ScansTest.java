@@ -83,7 +83,9 @@ class ScansTest {
     void theNodesSkipTheKeysWithoutThePatternsPrefix() {
         fill(1000);
 
-        assertThat(pages(" MATCH k29[01]")).singleElement().satisfies(page -> assertThat(page).containsExactlyInAnyOrder("k290", "k291"));
+        assertThat(pages(" MATCH k29[01]"))
+                .singleElement()
+                .satisfies(page -> assertThat(page).containsExactlyInAnyOrder("k290", "k291"));
         assertThat(store.scanned).hasValue(11);
         assertThat(run(scans.keys(0, new Glob(Bytes.utf8("k99*9"))))).isEqualTo("[$k999]");
         assertThat(store.scanned).hasValue(22);
