@@ -9,7 +9,14 @@ from django.core.cache import cache
 
 settings.configure(
     SECRET_KEY="test",
-    CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": os.environ["REDIS_URL"]}},
+    CACHES={
+        "default": {
+            "BACKEND": "django_redis.cache.RedisCache",
+            "LOCATION": os.environ["REDIS_URL"],
+            # A bulk call is answered when all its keys are written.
+            "OPTIONS": {"SOCKET_TIMEOUT": 600},
+        }
+    },
 )
 django.setup()
 
