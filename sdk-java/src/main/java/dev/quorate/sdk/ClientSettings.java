@@ -22,14 +22,14 @@ record ClientSettings(
     /** @param first of calls that begin before the client has reached the cluster for the first time */
     record Timeouts(Duration request, Duration first, Duration attempt) {}
 
-    /** @param persistent whether all calls are repeated until their deadline, as updates are */
+    /** @param attempts of a call that nodes answer with temporary failures */
     record Limits(
             int inFlight,
             int inFlightBytes,
             int carriedContexts,
             long carriedContextBytes,
             int retryReserve,
-            boolean persistent) {}
+            int attempts) {}
 
     /** The cluster and the datacenter that the program has named, if any. */
     record Destination(@Nullable String clusterId, @Nullable String datacenter) {}

@@ -557,7 +557,7 @@ final class Engine implements Cluster.Listener {
                         call.allowsDuplicates(),
                         call.uncertain != null,
                         call.answeredAttempts,
-                        call.persistent || settings.limits().persistent()),
+                        call.persistent ? Integer.MAX_VALUE : settings.limits().attempts()),
                 failure);
         carryOut(call, failure, decision);
     }

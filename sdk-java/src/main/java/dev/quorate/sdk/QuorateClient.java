@@ -134,7 +134,7 @@ public final class QuorateClient implements AutoCloseable {
         private int maxCarriedContexts = 65_536;
         private long maxCarriedContextBytes = 16 << 20;
         private int retryReserve = 100;
-        private boolean persistent;
+        private int maxAttempts = RetryPolicy.MAX_ATTEMPTS;
         private @Nullable String clusterId;
         private @Nullable String datacenter;
         private @Nullable String writer;
@@ -267,6 +267,16 @@ public final class QuorateClient implements AutoCloseable {
         }
 
         /**
+         * How often nodes may answer a call with a temporary failure, such as {@code OVERLOADED}, before the call fails; 5. Five attempts can be over in a
+         * fraction of a second, so a batch job that would rather wait sets {@link Integer#MAX_VALUE}. The deadline and {@link #retryReserve} still end
+         * the call. Updates, leases and the pages of scans, queries and watches always go on until their deadline.
+         */
+        public Builder maxAttempts(int attempts) {
+            maxAttempts = checkPositive("maxAttempts", attempts);
+            return this;
+        }
+
+        /**
          * Retries and hedges that may be made at once, beyond the tenth of the requests that may be retries at any time; 100. Calls whose connection is lost
          * may make as many more.
          */
@@ -313,12 +323,6 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
-        /** For tests with real nodes. Five attempts take half a second, and a busy machine can stall a node for longer. */
-        Builder persistent() {
-            persistent = true;
-            return this;
-        }
-
         /** For tests, which move the clock themselves. */
         Builder time(ClientTime time) {
             this.time = time;
@@ -347,7 +351,7 @@ public final class QuorateClient implements AutoCloseable {
                                     maxCarriedContexts,
                                     maxCarriedContextBytes,
                                     retryReserve,
-                                    persistent),
+                                    maxAttempts),
                             transport,
                             new ClientSettings.Destination(clusterId, datacenter),
                             listener,

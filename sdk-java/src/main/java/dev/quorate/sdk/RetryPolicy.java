@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
  * replaced.
  */
 final class RetryPolicy {
+    /** Unless the program sets another number. */
     static final int MAX_ATTEMPTS = 5;
 
     private static final long BASE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -37,14 +38,14 @@ final class RetryPolicy {
     /**
      * What is known of the call so far, this failure included.
      *
-     * @param persistent whether its deadline alone ends it, and the budget of retries
+     * @param maxAttempts the number of answered attempts that ends it
      */
     record Situation(
             boolean write,
             boolean allowDuplicates,
             boolean possiblyApplied,
             int answeredAttempts,
-            boolean persistent) {}
+            int maxAttempts) {}
 
     private RetryPolicy() {}
 
@@ -98,7 +99,7 @@ final class RetryPolicy {
 
     private static Decision answered(Situation situation, boolean pinned, Failure failure) {
         QuorateException.Reason reason = reason(failure);
-        boolean enough = situation.answeredAttempts() >= MAX_ATTEMPTS && !situation.persistent();
+        boolean enough = situation.answeredAttempts() >= situation.maxAttempts();
         if (!mayPass(reason) || enough) {
             return Decision.FAIL;
         }

@@ -69,16 +69,35 @@ class RefusalsTest implements Closeable {
     }
 
     @Test
-    void aPersistentClientGoesOnAfterFiveAttempts() {
+    void aClientWithMoreAttemptsGoesOnAfterFive() {
         cluster.nodes.forEach(node -> node.reaction = request -> puts() > RetryPolicy.MAX_ATTEMPTS
                 ? new Reaction.Serve()
                 : FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED"));
 
-        try (QuorateClient persistent = cluster.client(cluster.builder().persistent())) {
-            persistent.bucket("default", Codec.utf8()).put("k", "v");
+        try (QuorateClient patient = cluster.client(cluster.builder().maxAttempts(Integer.MAX_VALUE))) {
+            patient.bucket("default", Codec.utf8()).put("k", "v");
         }
 
         assertThat(puts()).isEqualTo(RetryPolicy.MAX_ATTEMPTS + 1);
+    }
+
+    @Test
+    void fewerAttemptsEndAPutSoonerButNotAnUpdate() {
+        cluster.nodes.forEach(node -> node.reaction = request -> FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED"));
+
+        try (QuorateClient hasty = cluster.client(cluster.builder().maxAttempts(2))) {
+            Bucket<String> notes = hasty.bucket("default", Codec.utf8());
+            assertThat(catchThrowableOfType(QuorateException.class, () -> notes.put("k", "v"))
+                            .reason())
+                    .isEqualTo(Reason.OVERLOADED);
+            assertThat(puts()).isEqualTo(2);
+
+            cluster.nodes.forEach(node -> node.reaction = request -> puts() == 2 || puts() > 5
+                    ? new Reaction.Serve()
+                    : FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED"));
+            assertThat(notes.update("k", old -> "v").value()).isEqualTo("v");
+            assertThat(puts()).isEqualTo(6);
+        }
     }
 
     @Test

@@ -37,7 +37,7 @@ class RetryPolicyTest {
     private static RetryPolicy.Decision decide(
             boolean write, boolean allowDuplicates, boolean before, Failure failure) {
         boolean applied = before || (write && RetryPolicy.possiblyApplied(failure));
-        return RetryPolicy.decide(new Situation(write, allowDuplicates, applied, 1, false), failure);
+        return RetryPolicy.decide(new Situation(write, allowDuplicates, applied, 1, RetryPolicy.MAX_ATTEMPTS), failure);
     }
 
     @ParameterizedTest
@@ -142,7 +142,7 @@ class RetryPolicyTest {
     @Test
     void givesUpAfterABoundedNumberOfAnswers() {
         var decision = RetryPolicy.decide(
-                new Situation(false, true, false, RetryPolicy.MAX_ATTEMPTS, false), answered(Reason.OVERLOADED));
+                new Situation(false, true, false, RetryPolicy.MAX_ATTEMPTS, RetryPolicy.MAX_ATTEMPTS), answered(Reason.OVERLOADED));
         assertThat(decision.next()).isEqualTo(Next.FAIL);
     }
 

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
-import dev.quorate.sdk.PersistentClients;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
@@ -40,7 +39,8 @@ public final class Starvation {
 
     /** Its clients repeat such failures until the longest deadline, and do not give up an attempt at a node that is merely slow. */
     public static QuorateClient.Builder patientClient() {
-        return PersistentClients.builder()
+        return QuorateClient.builder()
+                .maxAttempts(Integer.MAX_VALUE)
                 .requestTimeout(QuorateClient.LONGEST_TIMEOUT)
                 .attemptTimeout(LONG_ATTEMPT)
                 .retryReserve(AMPLE_RETRIES);
