@@ -1,7 +1,7 @@
 // Packs the SDK, installs it in a copy of test/consumer, and runs that project as its author would.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
@@ -39,5 +39,18 @@ void test('the packed package', async (context) => {
     const jest = ['node_modules/jest/bin/jest.js', '--json', '--runInBand', '--cacheDirectory=cache'];
     assert.match(await run('node', ...jest, 'require.test.cjs'), /"numPassedTests":3,/);
     assert.match(await run('node', '--experimental-vm-modules', ...jest, 'import.test.mjs'), /"numPassedTests":1,/);
+  });
+
+  await context.test('works in an ES module that esbuild has bundled as the README says', async (context) => {
+    const command = /^ {4}npx (esbuild cart\.mts (?:.*\\\n)*.*)/m.exec(readFileSync('README.md', 'utf8'))?.[1];
+    assert.ok(command, 'the README has the command');
+    cpSync(join(project, 'bundled.mjs'), join(project, 'cart.mts'));
+    await run('sh', '-c', `node_modules/.bin/${command} --minify`);
+
+    // No node_modules is within reach there.
+    const elsewhere = mkdtempSync(join(tmpdir(), 'quorate-'));
+    context.after(() => rmSync(elsewhere, { recursive: true }));
+    renameSync(join(project, 'cart.mjs'), join(elsewhere, 'cart.mjs'));
+    assert.equal(await run('node', join(elsewhere, 'cart.mjs')), 'lamp true QuorateError');
   });
 });
