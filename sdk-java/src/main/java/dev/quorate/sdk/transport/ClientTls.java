@@ -45,7 +45,12 @@ public final class ClientTls {
 
     /** With the bundled BoringSSL where it runs, which encrypts faster. */
     SslContext context() {
-        return build(GrpcSslContexts.forClient());
+        return context(CLibrary.ofThisProcess());
+    }
+
+    SslContext context(CLibrary library) {
+        // Even the question whether BoringSSL is available loads it.
+        return library == CLibrary.MUSL ? jdkContext() : build(GrpcSslContexts.forClient());
     }
 
     /** With the JDK's TLS, which unpacks no native library. */

@@ -13,6 +13,7 @@ import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.IdentityException;
+import dev.quorate.server.system.NativeLibraries;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -53,6 +54,7 @@ final class ArchiveRecording {
 
     private static void record(Path folder)
             throws IOException, ConfigException, IdentityException, InterruptedException {
+        NativeLibraries.chooseTls();
         LmdbStorage.loadLibrary();
         List<Integer> ports = ScratchCluster.freePorts(NODES * PORTS_OF_A_NODE);
         for (int number = 2; number <= NODES; number++) {

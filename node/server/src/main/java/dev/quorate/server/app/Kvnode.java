@@ -15,6 +15,7 @@ import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.LogSetup;
 import dev.quorate.server.system.NativeHeap;
+import dev.quorate.server.system.NativeLibraries;
 import dev.quorate.server.system.RecoverFile;
 import dev.quorate.server.system.SalvageFile;
 import dev.quorate.server.tls.TransportSecurity;
@@ -66,6 +67,7 @@ public final class Kvnode extends CommandBase {
         // While there is one thread: a second one that logs during the set-up of logging would get another logger.
         LoggerFactory.getILoggerFactory();
         HostLookup.forgetSoon();
+        NativeLibraries.chooseTls();
         // LMDB's binding generates code for a third of a second; meanwhile the configuration is read on another core.
         Daemons.thread("lmdb-load", LmdbStorage::loadLibrary).start();
         Path file = plainRun(arguments);

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,17 @@ public final class NativeLibraries {
     private static boolean ready;
 
     private NativeLibraries() {}
+
+    /** Call before the first use of TLS. On musl, it keeps Netty from loading BoringSSL, which needs symbols of glibc; Netty then uses the JDK's TLS. */
+    public static void chooseTls() {
+        chooseTls(CLibrary.ofThisProcess(), System.getProperties());
+    }
+
+    static void chooseTls(CLibrary library, Properties properties) {
+        if (library == CLibrary.MUSL) {
+            properties.putIfAbsent("io.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl", "true");
+        }
+    }
 
     /** Call before the first use of a library. False if the program's folder is not usable; then call {@link #prepare(Path)}. */
     public static synchronized boolean prepare() {
@@ -70,13 +82,18 @@ public final class NativeLibraries {
         }
     }
 
-    private static boolean unpack(Path folder) {
-        boolean arm = System.getProperty("os.arch").equals("aarch64");
+    /** By the name of its file. The libraries of zstd and jffi, like Netty's for epoll, need no symbol that musl lacks. */
+    static Map<String, String> resources(String architecture, CLibrary library) {
+        boolean arm = architecture.equals("aarch64");
         String cpu = arm ? "aarch64" : "x86_64";
-        Map<String, String> resources = new TreeMap<>(Map.of(
-                LMDB, "org/lmdbjava/native/" + cpu + "-linux-gnu.so",
+        return new TreeMap<>(Map.of(
+                LMDB, "org/lmdbjava/native/" + cpu + (library == CLibrary.MUSL ? "-linux-musl.so" : "-linux-gnu.so"),
                 JFFI, "jni/" + cpu + "-Linux/" + JFFI,
                 ZSTD, "linux/" + (arm ? "aarch64" : "amd64") + "/libzstd-jni-" + ZstdVersion.VERSION + ".so"));
+    }
+
+    private static boolean unpack(Path folder) {
+        Map<String, String> resources = resources(System.getProperty("os.arch"), CLibrary.ofThisProcess());
         try {
             Files.createDirectories(folder);
             for (Map.Entry<String, String> each : resources.entrySet()) {

@@ -170,6 +170,9 @@ final class TlsContexts {
     private SslContext server(Authority trusted) {
         return build(GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
                 .trustManager(new CallerTrust(trusted, time))
+                // A resumed session shows the certificate that it began with. BoringSSL issues no tickets here, but the
+                // JDK's TLS does.
+                .sessionTimeout(1)
                 .clientAuth(ClientAuth.OPTIONAL));
     }
 
