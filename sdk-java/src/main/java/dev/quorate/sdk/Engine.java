@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
-import dev.quorate.sdk.transport.Channels;
 import dev.quorate.sdk.transport.ClientLoop;
 import dev.quorate.sdk.transport.ClientTime;
 import dev.quorate.sdk.transport.Failure;
@@ -49,7 +48,6 @@ final class Engine implements Cluster.Listener {
     private long retries;
 
     Engine(ClientSettings settings) {
-        Channels.requireLoadBalancer();
         this.settings = settings;
         SecureRandom random = new SecureRandom();
         requestIdHigh = random.nextLong();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.quorate.sdk.transport.ClientTime;
 import dev.quorate.sdk.transport.ClientTls;
 import dev.quorate.sdk.transport.Credentials;
+import dev.quorate.sdk.transport.GrpcLibraries;
 import dev.quorate.sdk.transport.HostLookup;
 import dev.quorate.sdk.transport.NodeAddress;
 import dev.quorate.sdk.transport.PemFiles;
@@ -269,7 +270,7 @@ public final class QuorateClient implements AutoCloseable {
         /**
          * How often nodes may answer a call with a temporary failure, such as {@code OVERLOADED}, before the call fails; 5. Five attempts can be over in a
          * fraction of a second, so a batch job that would rather wait sets {@link Integer#MAX_VALUE}. The deadline and {@link #retryReserve} still end
-         * the call. Updates, leases and the pages of scans, queries and watches always go on until their deadline.
+         * the call. Updates, leases and the pages of scans and watches always go on until their deadline.
          */
         public Builder maxAttempts(int attempts) {
             maxAttempts = checkPositive("maxAttempts", attempts);
@@ -329,11 +330,18 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
-        /** @throws IllegalArgumentException if settings are missing, or a file of {@link #ca} or {@link #certificate} cannot be used */
+        /**
+         * @throws IllegalArgumentException if settings are missing, or a file of {@link #ca} or {@link #certificate} cannot be used
+         * @throws IllegalStateException if gRPC's libraries on the class path do not fit together. Some conflicts show only in the first call
+         */
         public QuorateClient build() {
             if (seeds.isEmpty()) {
                 throw new IllegalArgumentException("no seeds: name the client address of at least one node, host:port");
             }
+            return GrpcLibraries.start(this::start);
+        }
+
+        private QuorateClient start() {
             Credentials credentials = new Credentials(tls(), token);
             if (token != null) {
                 requireProtection(credentials, seeds);

@@ -41,11 +41,7 @@ final class RetryPolicy {
      * @param maxAttempts the number of answered attempts that ends it
      */
     record Situation(
-            boolean write,
-            boolean allowDuplicates,
-            boolean possiblyApplied,
-            int answeredAttempts,
-            int maxAttempts) {}
+            boolean write, boolean allowDuplicates, boolean possiblyApplied, int answeredAttempts, int maxAttempts) {}
 
     private RetryPolicy() {}
 

@@ -83,7 +83,8 @@ class RefusalsTest implements Closeable {
 
     @Test
     void fewerAttemptsEndAPutSoonerButNotAnUpdate() {
-        cluster.nodes.forEach(node -> node.reaction = request -> FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED"));
+        cluster.nodes.forEach(
+                node -> node.reaction = request -> FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED"));
 
         try (QuorateClient hasty = cluster.client(cluster.builder().maxAttempts(2))) {
             Bucket<String> notes = hasty.bucket("default", Codec.utf8());

@@ -142,7 +142,8 @@ class RetryPolicyTest {
     @Test
     void givesUpAfterABoundedNumberOfAnswers() {
         var decision = RetryPolicy.decide(
-                new Situation(false, true, false, RetryPolicy.MAX_ATTEMPTS, RetryPolicy.MAX_ATTEMPTS), answered(Reason.OVERLOADED));
+                new Situation(false, true, false, RetryPolicy.MAX_ATTEMPTS, RetryPolicy.MAX_ATTEMPTS),
+                answered(Reason.OVERLOADED));
         assertThat(decision.next()).isEqualTo(Next.FAIL);
     }
 

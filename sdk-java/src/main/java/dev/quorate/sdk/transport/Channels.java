@@ -1,6 +1,5 @@
 package dev.quorate.sdk.transport;
 
-import io.grpc.LoadBalancerRegistry;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
@@ -10,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** How gRPC is set up for one node. */
-public final class Channels {
+final class Channels {
     /**
      * None of our own. A node bounds what it sends; an answer refused here would end the stream that it comes on, and with it the calls of
      * all calls, as often as the key is read.
@@ -20,14 +19,6 @@ public final class Channels {
     private static final int FLOW_CONTROL_WINDOW = 2 << 20;
 
     private Channels() {}
-
-    /** Fat jars that keep only one of several service files lose gRPC's plug-ins; say so instead of failing obscurely later. */
-    public static void requireLoadBalancer() {
-        if (LoadBalancerRegistry.getDefaultRegistry().getProvider("pick_first") == null) {
-            throw new IllegalStateException("gRPC's load balancer is missing from the class path: when building one jar"
-                    + " of several, merge META-INF/services (Maven Shade: ServicesResourceTransformer)");
-        }
-    }
 
     @SuppressWarnings("deprecation") // the other way is a registry for the whole JVM, which is not ours
     static NettyChannelBuilder builder(

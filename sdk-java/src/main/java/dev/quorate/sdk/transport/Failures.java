@@ -161,6 +161,10 @@ final class Failures {
 
     /** One line that names the step and the innermost cause. */
     static String explain(Status status) {
+        String conflict = GrpcLibraries.conflictBehind(status.getCause());
+        if (conflict != null) {
+            return conflict;
+        }
         TlsFailure tls = TlsFailure.of(status);
         if (tls != null) {
             return switch (tls.kind()) {
