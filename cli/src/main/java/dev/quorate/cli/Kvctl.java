@@ -95,6 +95,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  kvctl put hello world",
             "  kvctl get hello",
             "",
+            "In all commands, ls and list mean the same, and so do rm and remove.",
+            "",
             "Exit codes: 0 ok, 1 failure, 2 usage, 3 cannot connect, 4 not found, 5 too few replicas or nodes that",
             "refuse work, 6 a precondition did not hold, 7 denied, 8 deadline, 9 some of several failed, 130",
             "interrupted. Data is on standard output, everything else on standard error."
@@ -264,12 +266,17 @@ public final class Kvctl {
     }
 
     private static @Nullable Class<?> subcommand(Class<?> group, String name) {
+        Class<?> synonym = null;
         for (Class<?> type : group.getAnnotation(Command.class).subcommands()) {
-            if (type.getAnnotation(Command.class).name().equals(name)) {
+            String own = type.getAnnotation(Command.class).name();
+            if (own.equals(name)) {
                 return type;
             }
+            if (CommandNames.areSynonyms(own, name)) {
+                synonym = type;
+            }
         }
-        return group == Kvctl.class ? lateCommand(name) : null;
+        return synonym == null && group == Kvctl.class ? lateCommand(name) : synonym;
     }
 
     private static boolean understands(CommandLine line, String... arguments) {
@@ -283,6 +290,7 @@ public final class Kvctl {
 
     private static CommandLine configured(CommandLine line, GlobalOptions options) {
         Terminal terminal = options.terminal();
+        CommandNames.addSynonyms(line);
         return line.setOut(writer(terminal.out()))
                 .setErr(writer(terminal.err()))
                 // "@file" is a value here, and picocli would read arguments from it.
@@ -328,6 +336,10 @@ public final class Kvctl {
 
     private static int usage(ParameterException failure, String[] arguments, Terminal terminal) {
         CommandLine command = failure.getCommandLine();
+        CommandFailure unknown = CommandNames.unknownCommand(command);
+        if (unknown != null) {
+            return report(unknown, terminal.err(), CommandSpec.create());
+        }
         terminal.err().println("kvctl: " + withoutSecrets(String.valueOf(failure.getMessage())));
         if (Arrays.stream(arguments).anyMatch(argument -> argument.matches("--token(=.*)?"))) {
             terminal.err()
