@@ -13,6 +13,7 @@ import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.CreateBucketResponse;
+import dev.quorate.proto.admin.v1.CreateUserResponse;
 import dev.quorate.proto.admin.v1.DropBucketResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
@@ -29,6 +30,7 @@ import dev.quorate.proto.admin.v1.ReadRepair;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
 import dev.quorate.proto.admin.v1.UpdateBucketResponse;
+import dev.quorate.proto.admin.v1.UpdateUserResponse;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
@@ -170,6 +172,18 @@ final class FakeBuckets implements AutoCloseable {
                                 request -> ListUsersResponse.newBuilder()
                                         .addAllUsers(users.values())
                                         .build()),
+                        unary(UserServiceGrpc.getCreateUserMethod(), request -> {
+                            users.put(request.getUser().getName(), request.getUser());
+                            return CreateUserResponse.newBuilder()
+                                    .setUser(request.getUser())
+                                    .build();
+                        }),
+                        unary(UserServiceGrpc.getUpdateUserMethod(), request -> {
+                            requests.add(request);
+                            return UpdateUserResponse.newBuilder()
+                                    .setUser(users.get(request.getName()))
+                                    .build();
+                        }),
                         unary(UserServiceGrpc.getPutUserMethod(), request -> {
                             users.put(request.getUser().getName(), request.getUser());
                             return PutUserResponse.newBuilder()

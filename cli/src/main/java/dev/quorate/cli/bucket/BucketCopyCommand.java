@@ -21,10 +21,12 @@ import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.cli.terminal.TokenFile;
 import dev.quorate.cli.terminal.TypeName;
+import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -43,7 +45,7 @@ import picocli.CommandLine.Parameters;
 /** Scans one bucket and gives each page to {@link PageCopier}. */
 @Command(
         name = "copy",
-        description = "Copy all keys of a bucket into another one, also of another cluster.",
+        description = "Copy the keys of a bucket into another one, also of another cluster.",
         footer = {
             "",
             "Concurrent values stay siblings, and values that expire keep their time of expiry; others get"
@@ -57,6 +59,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kvctl bucket copy carts carts2",
             "  kvctl bucket copy carts-friday carts --undelete",
+            "  kvctl bucket copy messages-friday messages --undelete --prefix chat7/",
             "  kvctl bucket copy carts carts --to-endpoints w1:7400,w2:7400"
         })
 final class BucketCopyCommand extends KvctlCommand {
@@ -70,6 +73,12 @@ final class BucketCopyCommand extends KvctlCommand {
             paramLabel = "TO",
             description = "The bucket to write. It must exist, unless FROM is linearizable.")
     private String to;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "KEY",
+            description = "Only keys that begin with this text. For one partition key, end it with the separator.")
+    private @Nullable String prefix;
 
     @Option(
             names = "--to-endpoints",
@@ -131,6 +140,10 @@ final class BucketCopyCommand extends KvctlCommand {
     protected ExitCode run() throws InterruptedException {
         Pace pace = bulk.pace();
         CommandFailure.require(!(undelete && overwrite), "--undelete and --overwrite exclude each other");
+        // An unset variable of a script must not overwrite or undelete the whole bucket.
+        CommandFailure.require(
+                prefix == null || !prefix.isEmpty(), "--prefix is empty; to copy all keys, leave it out");
+        ByteString beginning = prefix == null ? ByteString.EMPTY : RawText.bytes(prefix);
         BucketChanges.checkName(from);
         BucketChanges.checkName(to);
         CommandFailure.require(
@@ -160,8 +173,12 @@ final class BucketCopyCommand extends KvctlCommand {
             Topology.Bucket original = Objects.requireNonNullElse(
                     sourceCluster.bucket(from),
                     Topology.Bucket.newBuilder().setName(from).build());
+            List<WidePrefix> wide = original.getSeparator().isEmpty()
+                    ? WidePrefix.find(beginning, targetCluster.topology(), to::equals)
+                    : WidePrefix.find(beginning, sourceCluster.topology(), from::equals);
+            wide.forEach(each -> say(each.warning()));
             try {
-                copy(source, new BulkBucket(original).scanRequest(), copier, target, position);
+                copy(source, new BulkBucket(original).scanRequest().setPrefix(beginning), copier, target, position);
                 unconfirmed = writer.settle(targetNodes, timeout);
             } catch (CommandFailure failure) {
                 say("so far: " + tally.line("copied"));

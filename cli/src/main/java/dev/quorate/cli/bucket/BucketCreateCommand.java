@@ -10,6 +10,7 @@ import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
+import dev.quorate.cli.user.WideRights;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,6 +129,9 @@ final class BucketCreateCommand extends KvctlCommand {
                 say(String.join(", ", late) + " did not confirm the bucket in time, and may refuse it for a moment");
             }
             BucketWarnings.of(admin, List.of(bucket)).forEach(this::say);
+            if (separator != null) {
+                WideRights.warning(admin, name, Separator.parse(separator)).ifPresent(this::say);
+            }
         }
         return ExitCode.OK;
     }

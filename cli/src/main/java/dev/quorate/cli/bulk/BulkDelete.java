@@ -13,6 +13,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.WidePrefix;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +48,8 @@ public final class BulkDelete {
                     "--start and --end need a bucket with a separator, and " + name + " has none; nothing was deleted",
                     "leave them out to delete all keys with the prefix");
         }
+        WidePrefix.find(selection.prefix(), topology.topology(), name::equals)
+                .forEach(wide -> terminal.err().println(wide.warning()));
         BulkTarget target = BulkTarget.ofImport(topology, bucket);
         Supplier<RotatingConnection> connections = () -> new RotatingConnection(endpoints, options.timeout(), pace);
         Tally tally = new Tally(terminal.err()::println);

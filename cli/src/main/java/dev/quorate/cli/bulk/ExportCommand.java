@@ -17,6 +17,7 @@ import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.cli.terminal.RawText;
+import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.BufferedWriter;
@@ -33,7 +34,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -168,10 +168,14 @@ public final class ExportCommand extends KvctlCommand {
                 new ClusterConnection(endpoints, options().timeout())) {
             Topology topology = cluster.topology();
             Levels.requireLifecycle(topology, "export");
-            Stream<String> names = allBuckets
-                    ? topology.getBucketsList().stream().map(Topology.Bucket::getName)
-                    : Stream.of(bucket == null ? "default" : bucket);
-            return names.map(name -> BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls"))
+            List<String> names = allBuckets
+                    ? topology.getBucketsList().stream()
+                            .map(Topology.Bucket::getName)
+                            .toList()
+                    : List.of(bucket == null ? "default" : bucket);
+            WidePrefix.find(RawText.bytes(prefix), topology, names::contains).forEach(wide -> say(wide.warning()));
+            return names.stream()
+                    .map(name -> BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls"))
                     .toList();
         }
     }

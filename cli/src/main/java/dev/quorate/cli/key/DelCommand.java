@@ -34,6 +34,8 @@ import picocli.CommandLine.Parameters;
             "",
             "With --prefix, it counts the keys and asks before it deletes them. Keys that are written meanwhile may stay. If it stops early, run it again.",
             "",
+            "In a bucket with a separator, end the prefix with it to delete one partition key: chat7 also covers chat70/, and gets a warning.",
+            "",
             "Examples:",
             "  kvctl del hello",
             "  kvctl del --prefix eu/ --bucket carts",

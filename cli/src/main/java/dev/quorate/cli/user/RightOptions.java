@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
 /** The rights that a command grants. */
 final class RightOptions {
     static final String KEYS = "KEYS is a bucket, like carts; a bucket and a prefix of keys, like carts/eu-; or '*' for"
-            + " all buckets, also future ones. Each option can be repeated.";
+            + " all buckets, also future ones. For one partition key, end the prefix with the bucket's separator: orders/tenant1/."
+            + " Each option can be repeated.";
 
     @Option(names = "--read", paramLabel = "KEYS", description = "Allow get, scan and watch.")
     private List<String> read = new ArrayList<>();

@@ -10,6 +10,8 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.cli.terminal.NewToken;
+import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc.UserServiceBlockingStub;
@@ -149,6 +151,15 @@ abstract class UserCommand extends KvctlCommand {
             if (right.getPrefix().toStringUtf8().endsWith("*")) {
                 say("warning: a prefix is no pattern: " + UserText.keys(right) + " is for keys that have the * too");
             }
+            WidePrefix.find(right.getPrefix(), topology, bucket -> WideRights.covers(right, bucket))
+                    .forEach(wide -> say(wide.warning("run: " + narrowing(right, wide))));
         }
+    }
+
+    private String narrowing(Right right, WidePrefix wide) {
+        return options()
+                .inSameCluster("kvctl user set " + name + " --revoke " + ShellWord.of(UserText.keys(right))
+                        + (right.getWrite() ? " --write " : " --read ")
+                        + ShellWord.of(right.getBucket() + "/" + wide.narrowed()));
     }
 }

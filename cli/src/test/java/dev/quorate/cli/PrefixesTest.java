@@ -1,0 +1,157 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.proto.admin.v1.UpdateUserRequest;
+import dev.quorate.proto.kv.v1.PutRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands that take a prefix, in a bucket where one partition key begins with another. */
+class PrefixesTest {
+    private static final String WARNING =
+            "warning: the prefix t1 lacks the separator / of orders, so it covers every partition key that begins with t1";
+
+    @TempDir
+    Path folder;
+
+    private FakeBuckets node;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = new FakeBuckets();
+        node.level = 8;
+        assertThat(kvctl("bucket create orders --separator /").exitCode()).isZero();
+        List.of("t1/a", "t1/b", "t1/c", "t10/a", "t2/a").forEach(key -> node.store("orders", key, "v"));
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Run kvctl(String line) {
+        Map<String, String> environment = Map.of(
+                "KVCTL_ENDPOINTS", node.endpoint(),
+                "XDG_CACHE_HOME", folder.toString(),
+                "XDG_STATE_HOME", folder.toString());
+        return Run.of(folder, environment, "", line.split(" "));
+    }
+
+    private static String after(String text, Run run) {
+        return run.err()
+                .substring(run.err().indexOf(text) + text.length())
+                .lines()
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "del -b orders --dry-run --prefix PREFIX",
+                "del -b orders --yes --prefix PREFIX",
+                "export -b orders --prefix PREFIX",
+                "export --all-buckets --prefix PREFIX",
+                "bucket copy orders default --prefix PREFIX",
+                "bucket copy default orders --prefix PREFIX",
+                "user add shop --read orders/PREFIX",
+                "user add shop --write */PREFIX"
+            })
+    void onlyAPrefixWithoutTheSeparatorGetsAWarning(String line) {
+        for (String prefix : List.of("t1", "t1/", "t1/a")) {
+            Run run = kvctl(line.replace("PREFIX", prefix));
+
+            assertThat(run.exitCode()).as("%s", run).isZero();
+            if (prefix.equals("t1")) {
+                assertThat(run.err()).containsOnlyOnce(WARNING).contains("t1/");
+            } else {
+                assertThat(run.err()).doesNotContain("partition key");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "del --prefix t1 --yes",
+                "export --prefix t1",
+                "export -b orders",
+                "user add shop --read default/t1 --write orders --read *"
+            })
+    void aWholeBucketOrOneWithoutASeparatorGetsNone(String line) {
+        Run run = kvctl(line);
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.err()).doesNotContain("warning");
+    }
+
+    @Test
+    void aDeleteWarnsBeforeItAsks() {
+        Run run = kvctl("del --prefix t1 -b orders");
+
+        assertThat(run.err()).containsSubsequence(WARNING, "use --prefix t1/", "holds 4 keys", "add --yes");
+        assertThat(node.values("orders", "t10/a")).containsExactly("v");
+    }
+
+    @Test
+    void theWarningOfARightHasTheCommandThatNarrowsIt() {
+        kvctl("user add shop");
+        Run granted = kvctl("user set shop --write orders/t1");
+        node.requests.clear();
+
+        assertThat(granted.err()).contains(WARNING);
+        assertThat(kvctl(after("run: kvctl ", granted)).err()).doesNotContain("warning");
+        assertThat(node.received(UpdateUserRequest.class)).singleElement().satisfies(request -> {
+            assertThat(request.getRevokedRights(0).getPrefix().toStringUtf8()).isEqualTo("t1");
+            assertThat(request.getGrantedRights(0).getPrefix().toStringUtf8()).isEqualTo("t1/");
+            assertThat(request.getGrantedRights(0).getWrite()).isTrue();
+        });
+    }
+
+    @Test
+    void aSeparatorThatCannotBeTypedIsNamedInWords() {
+        kvctl("bucket create logs --separator 0x1f");
+
+        assertThat(kvctl("export -b logs --prefix t1/").err())
+                .contains("lacks the separator 0x1f of logs", "end the prefix with the separator");
+    }
+
+    @Test
+    void aNewBucketWarnsOfTheRightsThatWereGrantedBeforeIt() {
+        kvctl("user add wide --read later/t1");
+        kvctl("user add narrow --read later/t1/ --read other/t1 --write later");
+
+        assertThat(kvctl("bucket create later --separator /").err())
+                .contains("warning: a right of wide has a prefix without the separator /");
+    }
+
+    @Test
+    void aCopyBringsBackOnePartitionKeyAlsoIfItIsContinued() {
+        kvctl("bucket create live --separator /");
+        node.pagesLeft = 1;
+
+        Run stopped = kvctl("bucket copy orders live --undelete --prefix t1/ --retries 0");
+
+        assertThat(stopped.exitCode()).isEqualTo(5);
+        assertThat(kvctl(after("continue with: kvctl ", stopped)).exitCode()).isZero();
+        assertThat(kvctl("scan -b live --keys-only").out()).isEqualTo("t1/a\nt1/b\nt1/c\n");
+    }
+
+    @Test
+    void aCopyRefusesAnEmptyPrefix() {
+        Run run = kvctl("bucket copy orders default --overwrite --prefix=");
+
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err()).contains("--prefix is empty");
+        assertThat(node.received(PutRequest.class)).isEmpty();
+    }
+}
