@@ -35,7 +35,8 @@ public enum Sdk {
             mkdir -p "$QUORATE"
             tar -C "$REPOSITORY" --exclude=node_modules --exclude=dist --exclude=venv --exclude=bin --exclude=build \
                 -c %s proto/src/main docs/errors.md docs/hash-vectors.csv .gitignore LICENSE \
-                integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv | tar -C "$QUORATE" -x
+                integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv \
+                integration-tests/sdk-conformance/partition-vectors.csv | tar -C "$QUORATE" -x
             """;
 
     /** Maven's protoc is not executable in its repository. */
