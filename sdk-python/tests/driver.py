@@ -13,7 +13,7 @@ import quorate
 BLOCKING = "--blocking" in sys.argv
 HEX = quorate.Codec[str](lambda text: quorate.BYTES.encode(bytes.fromhex(text)), lambda stored: quorate.BYTES.decode(stored).hex())
 CODECS: dict[str, Any] = {"json": quorate.json_codec(), "latest": quorate.json_codec(quorate.latest), "hex": HEX}
-CODECS |= {"text": quorate.TEXT, "set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
+CODECS |= {"text": quorate.TEXT, "integer": quorate.INTEGER, "set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
 clients: dict[str, Any] = {}
 heard: dict[str, list[quorate.CallEvent]] = {}
 leases: dict[tuple[str, str], Any] = {}
@@ -121,12 +121,55 @@ async def watch(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     return {"entries": entries, "cursor": page.cursor, "complete": page.complete, "missing": len(page.missing_nodes)}
 
 
+async def on_partition(partition: Any, step: dict[str, Any]) -> dict[str, Any]:
+    sort_key, options = step.get("sortKey"), options_of(step)
+    shape = step.get("range", {}) | {"reverse": "reverse" in step, "keys_only": "keysOnly" in step}
+    shape |= {name: step[name] for name in ("limit", "cursor") if name in step}
+    match step["op"]:
+        case "get":
+            return {"value": await call(partition.get, sort_key, **options)}
+        case "put":
+            await call(partition.put, sort_key, step["value"], **options)
+        case "delete":
+            await call(partition.delete, sort_key, **options)
+        case "update":
+            return {"value": await call(partition.update, sort_key, change_of(step), **options)}
+        case "increment":
+            return {"value": str(await call(partition.increment, sort_key, int(step.get("by", 1)), **options))}
+        case "add" | "remove":
+            await call(getattr(partition, step["op"]), sort_key, *step["items"], **options)
+        case "members":
+            return {"members": await call(partition.members, sort_key, **options)}
+        case "query":
+            entries = partition.query(**shape, page_size=step.get("pageSize"), **options)
+            first, again = [list(entries) if BLOCKING else [entry async for entry in entries] for _ in range(2)]
+            return {"sortKeys": [entry.sort_key for entry in first], "again": [entry.sort_key for entry in again]}
+        case "page":
+            page = await call(partition.page, **shape, **options)
+            shown = {"sortKeys": [entry.sort_key for entry in page.entries], "json": page.to_dict(), "printed": str(page.entries)}
+            return shown | {"more": page.cursor is not None} | ({"cursor": page.cursor} if page.cursor else {})
+        case "count":
+            return {"count": await call(partition.count, **step.get("range", {}), **options)}
+        case "deleteBefore":
+            try:
+                return {"deleted": await call(partition.delete_before, sort_key, **options)}
+            except TypeError as error:
+                raise quorate.QuorateError("REQUEST_INVALID", str(error)) from error
+        case "trim":
+            return {"deleted": await call(partition.trim, step["keep"], **options)}
+        case "clear":
+            return {"deleted": await call(partition.clear, **options)}
+    return {}
+
+
 async def perform(step: dict[str, Any]) -> dict[str, Any]:
     if step["op"] == "connect":
         connect(step)
         return {}
     client, options = clients[step["client"]], options_of(step)
     bucket = client.bucket(step["bucket"], CODECS[step["codec"]])
+    if "partition" in step and step["op"] != "close":
+        return await on_partition(bucket.partition(step["partition"]), step)
     match step["op"]:
         case "close":
             await call(client.close)

@@ -8,13 +8,15 @@ Example:
 
 import pkgutil
 
-from ._aio import AsyncBucket, AsyncClient
-from ._blocking import Bucket, Client
-from ._codecs import BYTES, COUNTER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
+from ._aio import AsyncBucket, AsyncClient, AsyncPartition
+from ._blocking import Bucket, Client, Partition
+from ._codecs import BYTES, COUNTER, INTEGER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
 from ._errors import LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
 from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
+from ._partition_keys import SortKey
+from ._partition_results import AsyncPartitionQuery, PartitionEntry, PartitionPage, PartitionQuery
 from ._query import AsyncQuery, Query
 from ._reasons import Reason
 from ._results import IncrementResult, Report, Versioned, WriteResult
@@ -27,6 +29,7 @@ __all__ = [
     "BYTES",
     "COUNTER",
     "DELETE",
+    "INTEGER",
     "JSON",
     "MAP",
     "SET",
@@ -34,6 +37,8 @@ __all__ = [
     "AsyncBucket",
     "AsyncClient",
     "AsyncLease",
+    "AsyncPartition",
+    "AsyncPartitionQuery",
     "AsyncQuery",
     "AsyncScan",
     "AsyncWatch",
@@ -47,12 +52,17 @@ __all__ = [
     "LeaseLostError",
     "ManyKeysError",
     "Options",
+    "Partition",
+    "PartitionEntry",
+    "PartitionPage",
+    "PartitionQuery",
     "Query",
     "QuorateError",
     "Reason",
     "Report",
     "Scan",
     "Settings",
+    "SortKey",
     "Versioned",
     "Watch",
     "WatchPage",

@@ -2,7 +2,7 @@
 
 import math
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from typing import Any, Generic, Self, Unpack, overload
 
 from . import _combining as combining
@@ -13,6 +13,7 @@ from ._call import Target
 from ._claim import Claim, holder_in
 from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
 from ._creation import create
+from ._errors import QuorateError
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
 from ._many import K, for_each_key
@@ -29,6 +30,8 @@ from ._options import (
     reading_part,
     warn_of_write_options,
 )
+from ._partition_keys import PartitionKeys, SortKey, SortKeyRange, encode_bound, encode_name, encode_sort_key
+from ._partition_results import AsyncPartitionQuery, PartitionEntry, PartitionPage
 from ._position import Position, parse_position
 from ._query import AsyncQuery, QueryPages
 from ._range_delete import RangeDelete
@@ -38,12 +41,13 @@ from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
-from ._types import LEASE, MEMBERS, read_for, resolve_empty_context
+from ._types import LEASE, MEMBERS, read_for, resolve_empty_context, separator_of
 from ._update import DELETE, Change, Update
 from ._watch import AsyncWatch, Feed, Progress, hash_range
 from ._watch_position import WatchPosition, parse_cursor
 
 MAX_PAGE_SIZE = 1000
+DEFAULT_PAGE_LIMIT = 100
 
 
 class AsyncClient:
@@ -230,6 +234,15 @@ class AsyncBucket(Generic[T]):
         )
         return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options), start))
 
+    def partition(self, name: str) -> "AsyncPartition[T]":
+        """Returns the handle for one partition key, which may be any text but the empty one. This sends no request."""
+        encoded = encode_name(name)
+
+        async def find_keys(options: Options) -> PartitionKeys:
+            return PartitionKeys(self._name, encoded, await separator_of(self._sessions.current(), self._target(encoded, options)))
+
+        return AsyncPartition(self, name, find_keys, self._delete_below)
+
     def query(
         self,
         prefix: Key,
@@ -276,16 +289,14 @@ class AsyncBucket(Generic[T]):
         page_size: int | None = None,
         **options: Unpack[Options],
     ) -> int:
-        """Deletes the keys that `query` finds for the same arguments, and returns their number. It is not a transaction."""
-        target = self._write_target(prefix, options)
-        if not writes.is_plain(target.options):
-            raise target.error("REQUEST_INVALID", "delete_range uses the contexts of its query; omit context, if_absent and if_current")
-        reading = reading_part(target.options)
-        entries = self.query(prefix, start=start, end=end, after=after, reverse=reverse, limit=limit, page_size=page_size, **reading)
-        deletion: RangeDelete[T] = RangeDelete(
-            lambda key: self.read(key, **reading), lambda key, context: self.delete(key, **(target.options | {"context": context}))
+        """Deletes the keys that `query` finds for the same arguments, and returns their number. It is not a transaction.
+
+        A bound of None deletes up to the end. The deletes of `partition` refuse a missing bound.
+        """
+        deletion, reading = self._range_delete(prefix, options)
+        return await deletion.run(
+            self.query(prefix, start=start, end=end, after=after, reverse=reverse, limit=limit, page_size=page_size, **reading)
         )
-        return await deletion.run(entries)
 
     def watch(
         self,
@@ -304,6 +315,21 @@ class AsyncBucket(Generic[T]):
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
         return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
+
+    def _range_delete(self, prefix: Key, options: Options) -> tuple[RangeDelete[T], Options]:
+        """Returns the deletion, and the options of the query that feeds it."""
+        target = self._write_target(prefix, options)
+        if not writes.is_plain(target.options):
+            raise target.error("REQUEST_INVALID", "deleting a range uses the contexts of its query; omit context, if_absent and if_current")
+        reading = reading_part(target.options)
+        deletion: RangeDelete[T] = RangeDelete(
+            lambda key: self.read(key, **reading), lambda key, context: self.delete(key, **(target.options | {"context": context}))
+        )
+        return deletion, reading
+
+    async def _delete_below(self, prefix: bytes, end: bytes | None, chosen: Callable[[bytes], bool], options: Options) -> int:
+        deletion, reading = self._range_delete(prefix, options)
+        return await deletion.run(entry async for entry in self.query(prefix, end=end, **reading) if chosen(entry.key_bytes))
 
     async def _increment(self, key: Key, by: int, options: Options, *, needs_exact_expiry: bool) -> pb.IncrementResponse:
         check_amount(by)
@@ -352,6 +378,144 @@ class AsyncBucket(Generic[T]):
         if "touch" in target.options:
             raise target.error("REQUEST_INVALID", "touch is an option of reads; nothing was written; give a write a ttl")
         return target
+
+
+class AsyncPartition(Generic[T]):
+    """The keys of one partition key. `Partition` describes each method in full."""
+
+    def __init__(
+        self,
+        bucket: AsyncBucket[T],
+        name: str,
+        find_keys: Callable[[Options], Awaitable[PartitionKeys]],
+        delete_below: Callable[[bytes, bytes | None, Callable[[bytes], bool], Options], Awaitable[int]],
+    ) -> None:
+        self.name = name
+        self._bucket = bucket
+        self._find_keys = find_keys
+        self._delete_below = delete_below
+
+    async def key(self, sort_key: SortKey, **options: Unpack[Options]) -> bytes:
+        """Returns the whole key, for the calls that only the bucket has."""
+        stored = encode_sort_key(sort_key)
+        return (await self._find_keys(options)).prefix + stored
+
+    async def get(self, sort_key: SortKey, **options: Unpack[Options]) -> T | None:
+        """Returns the value of a sort key, or None if it is absent."""
+        return await self._bucket.get(await self.key(sort_key, **options), **options)
+
+    async def read(self, sort_key: SortKey, **options: Unpack[Options]) -> PartitionEntry[T]:
+        """Returns all that a sort key holds, and the context with which a write replaces that."""
+        return PartitionEntry(sort_key, await self._bucket.read(await self.key(sort_key, **options), **options))
+
+    async def put(self, sort_key: SortKey, value: T, **options: Unpack[Options]) -> WriteResult:
+        """Stores a value."""
+        return await self._bucket.put(await self.key(sort_key, **options), value, **options)
+
+    async def delete(self, sort_key: SortKey, **options: Unpack[Options]) -> WriteResult:
+        """Removes what a put would replace."""
+        return await self._bucket.delete(await self.key(sort_key, **options), **options)
+
+    async def update(self, sort_key: SortKey, change: Change[T], **options: Unpack[Options]) -> T | None:
+        """Reads, changes and writes a value, and returns the new one. This is atomic only in a linearizable bucket."""
+        return await self._bucket.update(await self.key(sort_key, **options), change, **options)
+
+    async def increment(self, sort_key: SortKey, by: int = 1, **options: Unpack[Options]) -> int:
+        """Adds to a number in a counter or linearizable bucket, and returns the new number."""
+        return await self._bucket.increment(await self.key(sort_key, **options), by, **options)
+
+    async def add(self, sort_key: SortKey, *items: T, **options: Unpack[Options]) -> None:
+        """Adds items to a set, in a bucket of the type set."""
+        await self._bucket.add(await self.key(sort_key, **options), *items, **options)
+
+    async def remove(self, sort_key: SortKey, *items: T, **options: Unpack[Options]) -> None:
+        """Removes items from a set, and ignores those that it lacks."""
+        await self._bucket.remove(await self.key(sort_key, **options), *items, **options)
+
+    async def members(self, sort_key: SortKey, **options: Unpack[Options]) -> list[T]:
+        """Returns each item of a set once, in the order of the stored bytes."""
+        return await self._bucket.members(await self.key(sort_key, **options), **options)
+
+    def query(
+        self,
+        *,
+        prefix: str = "",
+        start: SortKey | None = None,
+        end: SortKey | None = None,
+        after: SortKey | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        keys_only: bool = False,
+        page_size: int | None = None,
+        **options: Unpack[Options],
+    ) -> AsyncPartitionQuery[T]:
+        """Lists the entries in the order of their sort keys: `async for entry in room.query(reverse=True, limit=20)`."""
+        wanted = SortKeyRange(prefix, start, end, after)
+
+        async def begin() -> tuple[PartitionKeys, AsyncQuery[T]]:
+            keys = await self._find_keys(options)
+            return keys, self._bucket.query(
+                **wanted.within(keys), reverse=reverse, limit=limit, keys_only=keys_only, page_size=page_size, **options
+            )
+
+        return AsyncPartitionQuery(begin)
+
+    async def page(
+        self,
+        *,
+        limit: int = DEFAULT_PAGE_LIMIT,
+        cursor: str | None = None,
+        prefix: str = "",
+        start: SortKey | None = None,
+        end: SortKey | None = None,
+        after: SortKey | None = None,
+        reverse: bool = False,
+        keys_only: bool = False,
+        **options: Unpack[Options],
+    ) -> PartitionPage[T]:
+        """Returns up to `limit` entries, and the cursor for the next ones."""
+        check_count("limit", limit)
+        if limit > MAX_PAGE_SIZE:
+            raise QuorateError("REQUEST_INVALID", f"the limit of a page is 1 to {MAX_PAGE_SIZE}, not {limit}; use query for more")
+        wanted = SortKeyRange(prefix, start, end, after)
+        keys = await self._find_keys(options)
+        bounds = wanted.within(keys)
+        if cursor is not None and cursor != "":
+            bounds["after"] = keys.key_in(cursor, reverse)
+        # The entry beyond the limit shows whether there is a next page.
+        found = [entry async for entry in self._bucket.query(**bounds, reverse=reverse, limit=limit + 1, keys_only=keys_only, **options)]
+        entries = [PartitionEntry(keys.sort_key(entry.key_bytes), entry) for entry in found[:limit]]
+        return PartitionPage(entries, keys.cursor(entries[-1].key_bytes, reverse) if len(found) > limit else None)
+
+    async def count(self, *, prefix: str = "", start: SortKey | None = None, end: SortKey | None = None, **options: Unpack[Options]) -> int:
+        """Counts the keys by listing them."""
+        count = 0
+        async for _ in self.query(prefix=prefix, start=start, end=end, keys_only=True, **checked_options(options)):
+            count += 1
+        return count
+
+    async def delete_before(self, sort_key: SortKey, **options: Unpack[Options]) -> int:
+        """Deletes the numbers below a number, or the texts below a text, and returns how many."""
+        end = encode_bound("the bound of delete_before", sort_key)
+        keys = await self._find_keys(options)
+        # As bytes, the text "5" lies above all numbers.
+        is_text = isinstance(sort_key, str)
+        return await self._delete_below(keys.prefix, keys.prefix + end, lambda key: isinstance(keys.sort_key(key), str) == is_text, options)
+
+    async def trim(self, keep: int, **options: Unpack[Options]) -> int:
+        """Deletes all keys below the `keep` highest, and returns how many."""
+        if keep == 0:
+            raise QuorateError("REQUEST_INVALID", "keep must be at least 1; nothing was deleted; use clear to delete all keys")
+        check_count("keep", keep)
+        keys = await self._find_keys(options)
+        kept, lowest = 0, keys.prefix
+        async for entry in self._bucket.query(keys.prefix, reverse=True, limit=keep, keys_only=True, **reading_part(options)):
+            kept, lowest = kept + 1, entry.key_bytes
+        return await self._delete_below(keys.prefix, lowest, lambda _: True, options) if kept == keep else 0
+
+    async def clear(self, **options: Unpack[Options]) -> int:
+        """Deletes all keys of this partition key, and returns how many."""
+        return await self._delete_below((await self._find_keys(options)).prefix, None, lambda _: True, options)
 
 
 def _check_listing(name: str, target: Target, keys_only: bool, page_size: int | None) -> None:

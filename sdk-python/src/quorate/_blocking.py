@@ -5,13 +5,15 @@ from typing import Any, Generic, Self, Unpack, overload
 
 from . import _background as background
 from ._acquisition import acquire_blocking
-from ._aio import AsyncBucket, AsyncClient
+from ._aio import DEFAULT_PAGE_LIMIT, AsyncBucket, AsyncClient, AsyncPartition
 from ._codecs import TEXT, Codec, Merged, T
 from ._keys import Key
 from ._lease import Lease
 from ._listener import notify
 from ._many import K, distinct_keys
 from ._options import Options, Settings, checked_settings
+from ._partition_keys import SortKey
+from ._partition_results import PartitionEntry, PartitionPage, PartitionQuery
 from ._query import Query
 from ._results import IncrementResult, Versioned, WriteResult
 from ._scan import Scan
@@ -204,6 +206,18 @@ class Bucket(Generic[T]):
         """
         return self._bucket.scan(prefix, keys_only=keys_only, page_size=page_size, resume_after=resume_after, **options).blocking()
 
+    def partition(self, name: str) -> "Partition[T]":
+        """Returns the handle for one partition key, which may be any text but the empty one. This sends no request.
+
+        The bucket needs a separator: "kvctl bucket create NAME --separator /".
+
+        Example:
+            room = messages.partition("dev/private")
+            room.put(17, "hello")
+            newest = room.page(limit=20, reverse=True)
+        """
+        return Partition(self._bucket.partition(name))
+
     def query(
         self,
         prefix: Key,
@@ -218,6 +232,8 @@ class Bucket(Generic[T]):
         **options: Unpack[Options],
     ) -> Query[T]:
         """Lists the keys of one partition key, ordered by the bytes of their sort keys. A query is no snapshot.
+
+        Prefer `partition`, which escapes the partition key and orders numbers. This call takes keys as they are stored.
 
         The bucket needs a separator: "kvctl bucket create NAME --separator /". `prefix` is the partition key, the separator, and
         optionally the beginning of the sort key. `start` is the lowest key, and `end` the first key above the range, also with
@@ -246,6 +262,8 @@ class Bucket(Generic[T]):
         **options: Unpack[Options],
     ) -> int:
         """Deletes the keys that `query` finds for the same arguments, and returns their number.
+
+        A bound of None deletes up to the end. Prefer `delete_before`, `trim` and `clear` of a `partition`, which refuse a missing bound.
 
         Each delete has the context that the query gives. So it removes what the query saw, in every type of bucket and under every
         policy for blind writes. It is not a transaction: a key that is written meanwhile may stay.
@@ -287,3 +305,148 @@ class Bucket(Generic[T]):
                 saved = page.cursor
         """
         return self._bucket.watch(prefix, existing=existing, cursor=cursor, part=part, timeout=timeout).blocking()
+
+
+class Partition(Generic[T]):
+    """The keys of one partition key. A sort key is a text, or a whole number from 0 to 2**63 - 1. The text "17" is not the number 17.
+
+    The calls for one sort key do what those of `Bucket` do. All calls take the keywords of `Options`, and raise `QuorateError`.
+
+    Attributes:
+        name: The partition key, as it was given.
+    """
+
+    def __init__(self, partition: AsyncPartition[T]) -> None:
+        self.name = partition.name
+        self._partition = partition
+
+    def key(self, sort_key: SortKey, **options: Unpack[Options]) -> bytes:
+        """Returns the whole key, for the calls that only the bucket has. That of "" is the prefix of all keys, as a watch takes it."""
+        return background.run(self._partition.key(sort_key, **options))
+
+    def get(self, sort_key: SortKey, **options: Unpack[Options]) -> T | None:
+        """Returns the value of a sort key, or None if it is absent."""
+        return background.run(self._partition.get(sort_key, **options))
+
+    def read(self, sort_key: SortKey, **options: Unpack[Options]) -> PartitionEntry[T]:
+        """Returns all that a sort key holds, and the context with which a write replaces that."""
+        return background.run(self._partition.read(sort_key, **options))
+
+    def put(self, sort_key: SortKey, value: T, **options: Unpack[Options]) -> WriteResult:
+        """Stores a value."""
+        return background.run(self._partition.put(sort_key, value, **options))
+
+    def delete(self, sort_key: SortKey, **options: Unpack[Options]) -> WriteResult:
+        """Removes what a put would replace."""
+        return background.run(self._partition.delete(sort_key, **options))
+
+    def update(self, sort_key: SortKey, change: Change[T], **options: Unpack[Options]) -> T | None:
+        """Reads, changes and writes a value, and returns the new one. This is atomic only in a linearizable bucket."""
+        return background.run(self._partition.update(sort_key, change, **options))
+
+    def increment(self, sort_key: SortKey, by: int = 1, **options: Unpack[Options]) -> int:
+        """Adds to a number in a counter or linearizable bucket, and returns the new number."""
+        return background.run(self._partition.increment(sort_key, by, **options))
+
+    def add(self, sort_key: SortKey, *items: T, **options: Unpack[Options]) -> None:
+        """Adds items to a set, in a bucket of the type set."""
+        background.run(self._partition.add(sort_key, *items, **options))
+
+    def remove(self, sort_key: SortKey, *items: T, **options: Unpack[Options]) -> None:
+        """Removes items from a set, and ignores those that it lacks."""
+        background.run(self._partition.remove(sort_key, *items, **options))
+
+    def members(self, sort_key: SortKey, **options: Unpack[Options]) -> list[T]:
+        """Returns each item of a set once, in the order of the stored bytes."""
+        return background.run(self._partition.members(sort_key, **options))
+
+    def query(
+        self,
+        *,
+        prefix: str = "",
+        start: SortKey | None = None,
+        end: SortKey | None = None,
+        after: SortKey | None = None,
+        reverse: bool = False,
+        limit: int | None = None,
+        keys_only: bool = False,
+        page_size: int | None = None,
+        **options: Unpack[Options],
+    ) -> PartitionQuery[T]:
+        """Lists the entries in the order of their sort keys. A query is no snapshot, and each loop over it begins anew.
+
+        `start` is the lowest sort key, and `end` the first above the range, also with `reverse`. `after` continues behind a sort key in
+        the query's direction. They need not exist, and must not be empty. `prefix` takes only the texts that begin with it.
+
+        `limit` is the most entries in all. Pages are read as the loop needs them, and `page_size` lowers their limit of 1000 keys.
+
+        Example:
+            for entry in room.query(start=10, end=20):
+                print(entry.sort_key, entry.value)
+        """
+        return self._partition.query(
+            prefix=prefix,
+            start=start,
+            end=end,
+            after=after,
+            reverse=reverse,
+            limit=limit,
+            keys_only=keys_only,
+            page_size=page_size,
+            **options,
+        ).blocking()
+
+    def page(
+        self,
+        *,
+        limit: int = DEFAULT_PAGE_LIMIT,
+        cursor: str | None = None,
+        prefix: str = "",
+        start: SortKey | None = None,
+        end: SortKey | None = None,
+        after: SortKey | None = None,
+        reverse: bool = False,
+        keys_only: bool = False,
+        **options: Unpack[Options],
+    ) -> PartitionPage[T]:
+        """Returns up to `limit` entries, at most 1000, and the cursor for the next ones. The other arguments are those of `query`.
+
+        Without a cursor, or with an empty one, it returns the first page. The cursor of another bucket, partition key or direction
+        fails with REQUEST_INVALID.
+
+        Example:
+            newest = room.page(limit=20, reverse=True)
+            older = room.page(limit=20, reverse=True, cursor=newest.cursor) if newest.cursor else None
+        """
+        return background.run(
+            self._partition.page(
+                limit=limit,
+                cursor=cursor,
+                prefix=prefix,
+                start=start,
+                end=end,
+                after=after,
+                reverse=reverse,
+                keys_only=keys_only,
+                **options,
+            )
+        )
+
+    def count(self, *, prefix: str = "", start: SortKey | None = None, end: SortKey | None = None, **options: Unpack[Options]) -> int:
+        """Counts the keys by listing them, which takes a request for each thousand."""
+        return background.run(self._partition.count(prefix=prefix, start=start, end=end, **options))
+
+    def delete_before(self, sort_key: SortKey, **options: Unpack[Options]) -> int:
+        """Deletes the numbers below a number, or the texts below a text, and returns how many. It refuses None and "".
+
+        Like `trim` and `clear`, it deletes key by key, and a key that is written meanwhile may stay. After an error, call it again.
+        """
+        return background.run(self._partition.delete_before(sort_key, **options))
+
+    def trim(self, keep: int, **options: Unpack[Options]) -> int:
+        """Finds the `keep` highest keys, deletes all below them, and returns how many. `keep` is at least 1."""
+        return background.run(self._partition.trim(keep, **options))
+
+    def clear(self, **options: Unpack[Options]) -> int:
+        """Deletes all keys of this partition key, and returns how many."""
+        return background.run(self._partition.clear(**options))

@@ -2,6 +2,7 @@
 
 import json
 import operator
+import re
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -80,6 +81,22 @@ def _to_bytes(buffer: bytes) -> bytes:
     return buffer if type(buffer) is bytes else bytes(memoryview(buffer))
 
 
+def _encode_integer(number: int) -> bytes:
+    return b"%d" % _within_64_bits(operator.index(number))
+
+
+def _decode_integer(stored: bytes) -> int:
+    if not re.fullmatch(rb"[+-]?[0-9]+", stored):
+        raise ValueError("the value is no decimal number")
+    return _within_64_bits(int(stored))
+
+
+def _within_64_bits(number: int) -> int:
+    if not -(2**63) <= number < 2**63:
+        raise ValueError(f"{number} does not fit into 64 bits with a sign")
+    return number
+
+
 def _set_entries(items: set[str], _old: dict[str, str], _writer: str) -> dict[str, str]:
     # The union refuses a string, which would otherwise be stored as its letters.
     return dict.fromkeys(set() | items, "")
@@ -104,6 +121,8 @@ BYTES: Codec[bytes] = Codec(_to_bytes, bytes)
 TEXT = text_codec()
 #: Stores values as JSON. `json_codec` adds a resolver.
 JSON = json_codec()
+#: Stores whole numbers of 64 bits as decimal digits, which is how counters are read and what `increment` changes.
+INTEGER: Codec[int] = Codec(_encode_integer, _decode_integer)
 #: Deprecated: use `add`, `remove` and `members` in a bucket of the type set. Stores a set of strings, whose concurrent changes merge.
 SET: Merged[set[str]] = Merged(pb.MergedValue.KIND_SET, set, _set_entries)
 #: Stores a dict of strings, whose concurrent changes merge name by name.

@@ -1,9 +1,10 @@
 """What reads and writes return. These objects copy what they need, because a protobuf message keeps its whole batch in memory."""
 
+import base64
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
 from . import _messages as pb
 from ._codecs import Codec, Merged, T, decode
@@ -98,6 +99,7 @@ class Versioned(Generic[T]):
         report: Report | None = None,
         *,
         is_set: bool = False,
+        keys_only: bool = False,
     ) -> None:
         self.key = key
         self.key_bytes = key_bytes(key)
@@ -107,6 +109,7 @@ class Versioned(Generic[T]):
         self.version = siblings[0].version if siblings else 0
         self._codec = codec
         self._is_set = is_set
+        self._keys_only = keys_only
         self._stored = oldest_first(siblings)
         self._expires_at = _to_datetime(latest_expiry(siblings))
 
@@ -127,50 +130,66 @@ class Versioned(Generic[T]):
     @property
     def found(self) -> bool:
         """Whether the key has a value. Unlike `value`, this tells an absent key from a stored JSON null."""
-        return bool(self._stored)
+        return self._keys_only or bool(self._stored)
 
     @property
     def value(self) -> T | None:
         """The only value, or what the codec makes of several. It is None if the key is absent."""
+        self._require_values()
         return decode(self._codec, self.key_bytes, self._stored, is_set=self._is_set) if self._stored else None
 
     @property
     def siblings(self) -> list[T]:
         """The concurrent values, oldest first."""
+        self._require_values()
         return [decode(self._codec, self.key_bytes, [stored]) for stored in self._stored]
 
     @property
     def expires_at(self) -> datetime | None:
         """When the last of the values expires, in UTC. It is None if one of them never does, or if the key is absent."""
+        self._require_values()
         return self._expires_at
 
+    def to_dict(self) -> dict[str, Any]:
+        """Returns the key and its value in a form that `json.dumps` and web frameworks take. docs/sdks.md lists the fields."""
+        fields = self._names()
+        if len(self._stored) > 1 and isinstance(self._codec, Codec) and not self._codec.resolve:
+            fields["siblings"] = [_for_json(sibling) for sibling in self.siblings]
+        elif self._stored:
+            fields["value"] = _for_json(self.value)
+        if self.partial:
+            fields["partial"] = True
+        if self.version:
+            fields["version"] = str(self.version)
+        if self._expires_at:
+            fields["expiresAt"] = self._expires_at.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        return fields
 
-class KeyOnly(Versioned[T]):
-    """An entry of a scan or query with `keys_only`. Asking for its value fails, since None would mean that the key is absent."""
+    def __repr__(self) -> str:
+        try:
+            fields = self.to_dict()
+        except QuorateError as error:
+            fields = self._names() | {"error": str(error)}
+        return f"{type(self).__name__}({fields!r})"
 
-    @property
-    def found(self) -> bool:
-        return True
+    def _names(self) -> dict[str, Any]:
+        return {"key": self.key}
 
-    @property
-    def value(self) -> T | None:
-        raise self._not_read()
+    def _require_values(self) -> None:
+        """An entry without values must not answer None, which would mean that the key is absent."""
+        if self._keys_only:
+            raise QuorateError("REQUEST_INVALID", "a scan or query with keys_only reads no values; omit it, or read this key", self.key)
 
-    @property
-    def siblings(self) -> list[T]:
-        raise self._not_read()
 
-    @property
-    def expires_at(self) -> datetime | None:
-        raise self._not_read()
-
-    def _not_read(self) -> QuorateError:
-        return QuorateError("REQUEST_INVALID", "a scan or query with keys_only reads no values; omit it, or read this key", self.key)
+def _for_json(value: object) -> object:
+    if isinstance(value, bytes):
+        return base64.b64encode(value).decode()
+    return sorted(value) if isinstance(value, set) else value
 
 
 def to_entry(codec: Codec[T] | Merged[T], entry: "pb.ScanResponse.Entry", *, keys_only: bool) -> Versioned[T]:
     if keys_only:
-        return KeyOnly(codec, key_text(entry.key), (), KEYS_ONLY_CONTEXT, partial=False)
+        return Versioned(codec, key_text(entry.key), (), KEYS_ONLY_CONTEXT, partial=False, keys_only=True)
     return Versioned(codec, key_text(entry.key), entry.siblings, entry.context, entry.partial)
 
 

@@ -57,3 +57,20 @@ async def resolve_empty_context(session: Session, target: Target) -> None:
         message = "the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"
         raise target.error("REQUEST_INVALID", message)
     target.options = target.options | {"if_absent": True}
+
+
+async def separator_of(session: Session, target: Target) -> bytes:
+    """Returns the separator of the target's bucket, or raises BUCKET_NOT_FOUND or WRONG_BUCKET_TYPE."""
+    if not session.state.ring.has_separator(target.bucket):
+        await session.fetch_ring(target.deadline)  # The client has no ring yet, or the bucket was created since.
+    placement = session.state.ring.buckets.get(target.bucket)
+    if placement and placement.separator:
+        return placement.separator
+    if placement:
+        problem = f"bucket {target.bucket} has no separator, so it has no partition keys"
+    else:
+        problem = f"bucket {target.bucket} does not exist, or this user has no right in it"
+    advice = "nothing was sent; create a bucket with 'kvctl bucket create NAME --separator /'"
+    error = target.error("WRONG_BUCKET_TYPE" if placement else "BUCKET_NOT_FOUND", f"{problem}; {advice}")
+    error.details = {"bucket": target.bucket}
+    raise error

@@ -1,0 +1,99 @@
+import csv
+import itertools
+import unittest
+from pathlib import Path
+
+from fake_node import PATIENCE_SECONDS, FakeNode
+from test_query import page
+
+import quorate
+from quorate._partition_keys import PartitionKeys, encode_name, encode_sort_key
+
+VECTORS = Path(__file__).parents[2] / "integration-tests/sdk-conformance/partition-vectors.csv"
+
+
+def numbered(*numbers: int) -> list[bytes]:
+    return [b"a/%020d" % number for number in numbers]
+
+
+class FormatTest(unittest.TestCase):
+    def test_agrees_with_the_vectors(self) -> None:
+        rows = list(csv.DictReader(VECTORS.read_text("utf-8").splitlines()))
+        self.assertGreater(len(rows), 40)
+        for row in rows:
+            keys = PartitionKeys("default", encode_name(bytes.fromhex(row["partition_key"]).decode()), bytes.fromhex(row["separator"]))
+            sort_key = int(row["sort_key"]) if row["kind"] == "number" else bytes.fromhex(row["sort_key"]).decode()
+            key = bytes.fromhex(row["key"])
+            self.assertEqual((keys.prefix + encode_sort_key(sort_key), keys.sort_key(key)), (key, sort_key), row["note"])
+            for reverse, cursor in ((False, row["cursor"]), (True, row["reverse_cursor"])):
+                self.assertEqual((keys.cursor(key, reverse), keys.key_in(cursor, reverse)), (cursor, key), row["note"])
+
+    def test_with_every_separator_different_names_have_different_prefixes_that_end_at_their_only_separator(self) -> None:
+        for separator in range(256):
+            letters = {separator, *b"%~", *b"25", *b"%02X" % separator}
+            names = [bytes(name) for length in (1, 2, 3) for name in itertools.product(letters, repeat=length)]
+            prefixes = {PartitionKeys("default", name, bytes([separator])).prefix for name in names}
+            self.assertEqual(len(prefixes), len(names), separator)
+            self.assertEqual({prefix.index(separator) - len(prefix) for prefix in prefixes}, {-1}, separator)
+
+    def test_texts_keep_their_order_and_meet_no_number(self) -> None:
+        endings = ["".join(ending) for length in range(4) for ending in itertools.product("\0\1" + "0a", repeat=length)]
+        texts = sorted({start + ending for start in ("0" * 19, "0" * 19 + "1") for ending in endings})
+        stored = [encode_sort_key(text) for text in texts]
+        self.assertEqual(stored, sorted(set(stored)))
+        self.assertFalse({encode_sort_key(0), encode_sort_key(1)} & set(stored))
+
+
+class PartitionTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.node = self.enterContext(FakeNode())
+        self.node.level, self.node.separator = 8, b"/"
+        self.client = self.enterContext(quorate.Client(self.node.address, timeout=PATIENCE_SECONDS))
+        self.room = self.client.bucket("default").partition("a")
+
+    def test_what_would_widen_a_delete_is_refused(self) -> None:
+        self.assertRaisesRegex(TypeError, "not None", self.room.delete_before, None)
+        self.assertRaisesRegex(TypeError, "not True", self.room.delete_before, True)
+        self.assertRaisesRegex(TypeError, "not 1.0", self.room.delete_before, 1.0)
+        self.assertRaisesRegex(quorate.QuorateError, "is empty", self.room.delete_before, "")
+        self.assertRaisesRegex(quorate.QuorateError, "from 0 to", self.room.delete_before, 2**63)
+        self.assertRaisesRegex(TypeError, "keep must be a whole number", self.room.trim, None)
+        self.assertRaisesRegex(ValueError, "keep must be from 1", self.room.trim, -1)
+        self.assertRaisesRegex(TypeError, "unknown option 'end'", self.room.clear, end=5)
+        self.assertEqual(self.node.queries, [])
+
+    def test_a_name_must_be_whole_text(self) -> None:
+        bucket = self.client.bucket("default")
+        self.assertRaisesRegex(ValueError, "surrogate at index 0", bucket.partition, "\udcc3\udca9")
+        self.assertRaisesRegex(TypeError, "must be a string", bucket.partition, None)
+
+    def test_a_text_as_the_bound_deletes_no_number(self) -> None:
+        self.node.pages = [page(*numbered(3, 17), b"a/4")]
+        self.assertEqual(self.room.delete_before("5"), 1)
+        self.assertEqual([write.key for write in self.node.writes], [b"a/4"])
+
+    def test_trim_deletes_below_the_keys_that_it_has_seen_whatever_is_written_since(self) -> None:
+        self.node.pages = [page(*numbered(9), resume_after=b"a/0"), page(*numbered(8)), page(*numbered(1))]
+        self.assertEqual(self.room.trim(keep=2), 1)
+        self.assertEqual((self.node.queries[-1].end, self.node.queries[-1].reverse), (*numbered(8), False))
+
+    def test_trim_deletes_nothing_from_a_short_partition(self) -> None:
+        self.node.pages = [page(*numbered(9))]
+        self.assertEqual((self.room.trim(keep=2), len(self.node.queries)), (0, 1))
+
+    def test_a_loop_after_one_that_was_left_begins_anew(self) -> None:
+        self.node.pages = [page(*numbered(1, 2)), page(*numbered(1, 2))]
+        query = self.room.query()
+        self.assertEqual(next(iter(query)).sort_key, 1)
+        self.assertEqual([entry.sort_key for entry in query], [1, 2])
+
+    def test_a_page_continues_behind_a_key_that_is_no_text(self) -> None:
+        self.node.pages = [page(b"a/\xfe", b"a/\xff"), page(b"a/\xff")]
+        self.assertIsNone(self.room.page(limit=1, cursor=self.room.page(limit=1).cursor).cursor)
+        self.assertEqual(self.node.queries[-1].after, b"a/\xfe")
+
+    def test_a_separator_that_is_new_to_the_client_is_found(self) -> None:
+        self.node.separator = b""
+        self.assertRaisesRegex(quorate.QuorateError, "WRONG_BUCKET_TYPE", self.room.put, 1, "value")
+        self.node.separator = b"a"
+        self.assertEqual(self.room.key("b"), b"%61ab")
