@@ -3,6 +3,7 @@ package quorate
 import (
 	"bytes"
 	"errors"
+	"strconv"
 	"unicode/utf8"
 
 	"quorate.dev/sdk-go/internal/kvpb"
@@ -48,6 +49,15 @@ func Text(resolve func(oldestFirst []string) string) Codec[string] {
 		return string(data), nil
 	}
 	return Codec[string]{Encode: encode, Decode: decode, Resolve: resolve}
+}
+
+// Integer returns a codec that stores whole numbers as decimal digits, which is how counters are read and
+// what [Bucket.Increment] changes.
+func Integer() Codec[int64] {
+	return Codec[int64]{
+		Encode: func(number int64) ([]byte, error) { return strconv.AppendInt(nil, number, 10), nil },
+		Decode: func(digits []byte) (int64, error) { return strconv.ParseInt(string(digits), 10, 64) },
+	}
 }
 
 // JSON returns a codec that stores values with [encoding/json]. The resolver may be nil, [Latest] or

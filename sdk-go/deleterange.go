@@ -20,7 +20,8 @@ type foundKey struct {
 }
 
 // DeleteRange deletes the keys that [Bucket.Query] finds for the same arguments, and returns their number.
-// An empty End and a Limit of 0 set no bound, and KeysOnly has no effect.
+// An empty End and a Limit of 0 set no bound, and KeysOnly has no effect. Prefer DeleteBefore, Trim and Clear
+// of a [Partition], which refuse a missing bound.
 //
 // Each delete has the context that the query gives. So it removes what the query saw, in every type of
 // bucket and under every policy for blind writes. It is not a transaction: a key that is written meanwhile
@@ -29,8 +30,12 @@ type foundKey struct {
 // If a page or a delete fails, it returns the number so far and that error; call it again for the other
 // keys. If the context has no deadline, [Config.Timeout] applies to each page and each delete.
 func (b Bucket[T]) DeleteRange(ctx context.Context, prefix string, options QueryOptions) (int, error) {
+	return b.deleteChosen(ctx, prefix, options, func(string) bool { return true })
+}
+
+func (b Bucket[T]) deleteChosen(ctx context.Context, prefix string, options QueryOptions, chosen func(key string) bool) (int, error) {
 	if o := b.options; o.Context != nil || o.IfAbsent || o.IfCurrent {
-		return 0, invalidRequest(prefix, "DeleteRange uses the contexts of its query; omit Context, IfAbsent and IfCurrent")
+		return 0, invalidRequest(prefix, "deleting a range uses the contexts of its query; omit Context, IfAbsent and IfCurrent")
 	}
 	options.KeysOnly = false // Such a query would give no contexts.
 	var batch []foundKey
@@ -38,6 +43,9 @@ func (b Bucket[T]) DeleteRange(ctx context.Context, prefix string, options Query
 	for entry, err := range b.Query(ctx, prefix, options) {
 		if err != nil {
 			return total, err
+		}
+		if !chosen(entry.Key) {
+			continue
 		}
 		if batch = append(batch, foundKey{entry.Key, entry.Context, entry.Partial}); len(batch) < maxConcurrentKeys {
 			continue

@@ -192,6 +192,26 @@ func ExampleBucket_GetMany() {
 	fmt.Println(len(found), "profiles")
 }
 
+func ExamplePartition() {
+	room := client.Bucket("messages").Partition("gophers/private")
+	if err := room.Put(ctx, quorate.NumberKey(17), "hello"); err != nil {
+		log.Fatal(err)
+	}
+	page, err := room.Page(ctx, quorate.PartitionOptions{Reverse: true, Limit: 20}, "")
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, entry := range page.Entries {
+		text, err := entry.Value()
+		fmt.Println(entry.SortKey, text, err)
+	}
+	deleted, err := room.DeleteBefore(ctx, quorate.NumberKey(100))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(deleted, "messages deleted")
+}
+
 func ExampleBucket_Query() {
 	messages := client.Bucket("messages")
 	if err := messages.Put(ctx, "gopher-chat/000042", "hello"); err != nil {

@@ -33,6 +33,9 @@ type QueryOptions struct {
 // partition key, the separator, and optionally the beginning of the sort key. The bucket needs a
 // separator: "kvctl bucket create NAME --separator /". A query is not a snapshot.
 //
+// Prefer [Bucket.Partition], which escapes the partition key and orders numbers. This call takes keys as
+// they are stored.
+//
 // Pages are fetched as the loop needs them, with the retries of a get. If the context has no deadline,
 // [Config.Timeout] applies to each page. A query ends at its first error, and each loop begins it anew.
 // To continue one, pass its last key in [QueryOptions.After].

@@ -34,7 +34,7 @@ func TestTheExamplesRunOnACluster(t *testing.T) {
 	for _, example := range []func(){
 		ExampleBucket, ExampleError, ExampleBucket_Update, ExampleMap, ExampleBucket_With,
 		ExampleBucket_Increment, ExampleBucket_Add, ExampleBucket_Lease, ExampleBucket_AwaitLease,
-		ExampleBucket_Read, ExampleBucket_GetMany, ExampleBucket_Query, ExampleBucket_Scan, ExampleScanner, ExampleListener,
+		ExampleBucket_Read, ExampleBucket_GetMany, ExamplePartition, ExampleBucket_Query, ExampleBucket_Scan, ExampleScanner, ExampleListener,
 	} {
 		example()
 	}

@@ -18,6 +18,9 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	ctx, cancel := context.WithTimeout(context.Background(), millis(s.Timeout))
 	defer cancel()
 	bucket := bucketOf(s, s.Client, codec)
+	if s.Partition != nil {
+		return onPartition(ctx, s, bucket.Partition(*s.Partition), change)
+	}
 	switch s.Op {
 	case "get":
 		value, found, err := bucket.Get(ctx, s.parseKey(s.Key))
@@ -81,8 +84,7 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	case "query":
 		return list(s, bucket.Query(ctx, s.parseKey(s.Prefix), s.queryOptions()), 0)
 	case "deleteRange":
-		deleted, err := bucket.DeleteRange(ctx, s.parseKey(s.Prefix), s.queryOptions())
-		return result{"deleted": deleted}, err
+		return deleted(bucket.DeleteRange(ctx, s.parseKey(s.Prefix), s.queryOptions()))
 	}
 	return nil, fmt.Errorf("unknown operation %q", s.Op)
 }

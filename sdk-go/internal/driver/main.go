@@ -61,7 +61,9 @@ func perform(s step) (result, error) {
 	case "rotateToken":
 		return result{}, c.RotateToken(s.Token)
 	case "page":
-		return c.nextPage(s.NewLoop)
+		if s.Partition == nil {
+			return c.nextPage(s.NewLoop)
+		}
 	case "heard":
 		return result{"calls": c.heard, "attempts": c.lastAttempts}, nil
 	}
@@ -72,6 +74,8 @@ func perform(s step) (result, error) {
 		return onBucket(s, quorate.JSON(quorate.Latest[string]), s.changeText)
 	case "text":
 		return onBucket(s, quorate.Text(nil), s.changeText)
+	case "integer":
+		return onBucket(s, quorate.Integer(), s.changeCounter)
 	case "hex":
 		return onBucket(s, hexCodec, s.changeText)
 	case "set":

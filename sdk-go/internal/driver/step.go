@@ -51,6 +51,14 @@ type step struct {
 	Start, End, After string
 	Reverse           bool
 
+	Partition *string
+	SortKey   json.RawMessage
+	Keep      int
+	Range     struct {
+		Prefix            string
+		Start, End, After json.RawMessage
+	}
+
 	Cursor   string
 	Existing bool
 	NewLoop  bool
