@@ -1,11 +1,11 @@
 import { setMaxListeners } from 'node:events';
 import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
 import { type AnyCodec, counter, isMerged } from './codecs.js';
-import { decodeItems, encodeItems, encodeValue, oldestFirst, resolveValue } from './coding.js';
-import { DELETE, Deletion } from './deletion.js';
+import { decodeItems, encodeItems, encodePut, oldestFirst, resolveValue } from './coding.js';
+import { DELETE, type Deletion } from './deletion.js';
 import { LEASE, MEMBERS } from './demands.js';
-import { invalidRequest, QuorateError } from './errors.js';
-import { encodeKey, type Key } from './key.js';
+import { QuorateError } from './errors.js';
+import { encodeKey, type Key, type SortKey } from './key.js';
 import type { Lease, LeaseOptions } from './lease.js';
 import { acquire } from './operations/acquire.js';
 import { holderIn } from './operations/claim.js';
@@ -28,6 +28,7 @@ import {
   warnOfWriteOptions,
   type WatchOptions,
 } from './options.js';
+import { Partition } from './partition.js';
 import type { IncrementResult, WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
@@ -111,13 +112,7 @@ export class Bucket<T, K extends Key = string> {
   /** Does what {@link put} does, and returns the write's context and report. */
   async putWithResult(key: K, value: T, options: Options = {}): Promise<WriteResult> {
     const scope = this.scope(key, checkedOptions(options));
-    if (isMerged(this.codec)) {
-      throw invalidRequest('a put would drop concurrent changes of a set, map or counter; use update', scope.key);
-    }
-    if (value instanceof Deletion) {
-      throw new TypeError('only the function of an update can use DELETE; nothing was written; call delete');
-    }
-    return write(this.store, scope, encodeValue(this.codec, scope.key, value));
+    return write(this.store, scope, encodePut(this.codec, scope.key, value));
   }
 
   /** Removes what a put would replace. A set, map or counter is read first, and all that the read saw is removed. */
@@ -286,9 +281,26 @@ export class Bucket<T, K extends Key = string> {
   }
 
   /**
+   * Returns the handle for one partition key, which may be any text but the empty one. This sends no request. The bucket
+   * needs a separator: `kvctl bucket create NAME --separator /`.
+   *
+   * @typeParam S The sort keys that your program uses. Like the type of a JSON value, it is not checked.
+   * @example
+   * const room = messages.partition<number>('dev/private');
+   * await room.put(17, 'hello');
+   */
+  partition<S extends SortKey = SortKey>(name: string): Partition<T, S> {
+    const { store, codec } = this;
+    const newScope = (key: Key, options: Options) => this.scope(key, options);
+    return new Partition({ store, codec, newScope, bucket: this.withBinaryKeys() }, name);
+  }
+
+  /**
    * Yields the keys of one partition key, ordered by the bytes of their sort keys. Pages are read as the loop needs
    * them, with the retries of a get. A query is not a snapshot. The bucket needs a separator:
    * `kvctl bucket create NAME --separator /`.
+   *
+   * Prefer {@link partition}, which escapes the partition key and orders numbers. This call takes keys as they are stored.
    *
    * @param prefix The partition key, the separator, and optionally the beginning of the sort key.
    * @example
@@ -301,6 +313,9 @@ export class Bucket<T, K extends Key = string> {
 
   /**
    * Deletes the keys that {@link query} finds for the same arguments, and returns their number.
+   *
+   * A bound that is undefined deletes up to the end. Prefer `deleteBefore`, `trim` and `clear` of a {@link partition},
+   * which refuse a missing bound.
    *
    * Each delete has the context that the query gives. So it removes what the query saw, in every type of bucket and
    * under every policy for blind writes. It is not a transaction: a key that is written meanwhile may stay.

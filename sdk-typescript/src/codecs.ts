@@ -71,6 +71,26 @@ export function json<T>(resolve?: (oldestFirst: T[]) => T): Codec<T> {
 }
 
 /**
+ * Stores whole numbers as decimal digits, which is how counters are read and what `increment` changes. A number beyond
+ * 2^53 fails with CODEC_FAILED; read it as `text`.
+ *
+ * @example
+ * const views = (await client.bucket('views', integer).get('home')) ?? 0;
+ */
+export const integer: Codec<number> = {
+  encode(value) {
+    if (!Number.isSafeInteger(value)) throw new TypeError(`${value} is no safe integer`);
+    return Buffer.from(String(value));
+  },
+  decode(stored) {
+    const digits = Buffer.from(stored).toString();
+    if (!/^[+-]?\d+$/.test(digits)) throw new TypeError('the value is no decimal number');
+    if (!Number.isSafeInteger(Number(digits))) throw new RangeError(`a number cannot hold ${digits}; read it as text`);
+    return Number(digits);
+  },
+};
+
+/**
  * A resolver that keeps the last write by the nodes' clocks. With it, `update` loses concurrent updates by other
  * clients. In a linearizable bucket it loses none, and needs no resolver.
  */

@@ -1,5 +1,6 @@
 // Applies a codec to the values of a key. Whatever the codec throws becomes CODEC_FAILED.
 import { type AnyCodec, type Codec, isMerged } from './codecs.js';
+import { Deletion } from './deletion.js';
 import { invalidRequest, QuorateError } from './errors.js';
 import type { Sibling as WireSibling } from './generated/quorate/kv/v1/types.js';
 import { encodeEntries, liveEntries, mergeSiblings } from './merged.js';
@@ -48,6 +49,17 @@ export function resolveValue<T>(codec: AnyCodec<T>, key: string, stored: readonl
 /** Returns a copy of the codec's bytes, since the program may change them while the write waits. */
 export function encodeValue<T>(codec: Codec<T>, key: string, value: T): Uint8Array {
   return guarded(key, () => Buffer.concat([codec.encode(value)]));
+}
+
+/** Encodes the value of a put, and refuses what only an update can write. */
+export function encodePut<T>(codec: AnyCodec<T>, key: string, value: T): Uint8Array {
+  if (isMerged(codec)) {
+    throw invalidRequest('a put would drop concurrent changes of a set, map or counter; use update', key);
+  }
+  if (value instanceof Deletion) {
+    throw new TypeError('only the function of an update can use DELETE; nothing was written; call delete');
+  }
+  return encodeValue(codec, key, value);
 }
 
 /** Encodes the items of a set. A string is iterable too, but would be stored as its letters. */

@@ -1,15 +1,24 @@
 export { Bucket, type Cursor } from './bucket.js';
 export { Client } from './client.js';
-export { bytes, type Codec, counter, json, latest, map, type Merged, set, text } from './codecs.js';
+export { bytes, type Codec, counter, integer, json, latest, map, type Merged, set, text } from './codecs.js';
 export type { Counters } from './counters.js';
 export { DELETE } from './deletion.js';
 export { LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError } from './errors.js';
-export type { Key } from './key.js';
+export type { Key, SortKey } from './key.js';
 export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';
-export type { Options, QueryOptions, ScanOptions, WatchOptions } from './options.js';
+export type {
+  CountOptions,
+  Options,
+  PageOptions,
+  PartitionQueryOptions,
+  QueryOptions,
+  ScanOptions,
+  WatchOptions,
+} from './options.js';
+export { Partition, type PartitionPage } from './partition.js';
 export type { Reason } from './reasons.js';
 export type { IncrementResult, Report, WriteResult } from './results.js';
 export type { Settings } from './settings.js';
-export { Versioned } from './versioned.js';
+export { type EntryJson, type PartitionEntry, Versioned } from './versioned.js';
 export type { WatchPage } from './watch.js';

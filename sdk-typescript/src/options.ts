@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
-import type { Key } from './key.js';
+import type { Key, SortKey } from './key.js';
 import type { LeaseOptions } from './lease.js';
 import { warnOnce } from './warnings.js';
 
@@ -65,6 +65,31 @@ export interface QueryOptions<K extends Key = string> extends Options {
   pageSize?: number;
 }
 
+/** Which keys of a partition key are counted. The bounds need not exist, and must not be empty. */
+export interface CountOptions<S extends SortKey = SortKey> extends Options {
+  /** Takes only the sort keys that begin with this text. */
+  prefix?: string;
+  /** The lowest sort key of the range, which is included. It is the lowest with `reverse` too. */
+  start?: S;
+  /** The first sort key above the range, which is not included. */
+  end?: S;
+}
+
+/** The options of a query of a partition key. */
+export interface PartitionQueryOptions<S extends SortKey = SortKey>
+  extends CountOptions<S>, Pick<QueryOptions, 'reverse' | 'limit' | 'keysOnly' | 'pageSize'> {
+  /** Continues behind this sort key in the query's direction. */
+  after?: S;
+}
+
+/** The options of a page of a partition key. */
+export interface PageOptions<S extends SortKey = SortKey> extends PartitionQueryOptions<S> {
+  /** The most entries of the page: 100 by default, and 1000 at most. */
+  limit?: number;
+  /** The cursor of the page before, from the same bucket, partition key and direction. An empty one gives the first page. */
+  cursor?: string | null;
+}
+
 /** Which keys a watch follows, and where it begins. */
 export interface WatchOptions {
   /** Delivers the present keys first. It has no effect on a watch that continues at a `cursor`. */
@@ -100,6 +125,13 @@ const QUERY_OPTIONS: Vocabulary = {
   noun: 'option',
   names: [...OPTIONS.names, 'start', 'end', 'after', 'reverse', 'limit', 'keysOnly', 'pageSize'],
   isMistake: () => true,
+};
+/** @internal */
+export const STRICT_OPTIONS: Vocabulary = { ...OPTIONS, isMistake: () => true };
+const PARTITION_OPTIONS = {
+  count: { ...STRICT_OPTIONS, names: [...OPTIONS.names, 'prefix', 'start', 'end'] },
+  query: { ...STRICT_OPTIONS, names: [...QUERY_OPTIONS.names, 'prefix'] },
+  page: { ...STRICT_OPTIONS, names: [...QUERY_OPTIONS.names, 'prefix', 'cursor'] },
 };
 const WATCH_OPTIONS: Vocabulary = {
   noun: 'option',
@@ -146,8 +178,20 @@ export function checkedScanOptions(given: ScanOptions): ScanOptions {
 }
 
 export function checkedQueryOptions(given: QueryOptions<Key>): QueryOptions<Key> {
+  return { ...checkedOptions(given, QUERY_OPTIONS), ...checkedRange(given) };
+}
+
+export function checkedPartitionOptions(call: 'count' | 'query' | 'page', given: PageOptions): PageOptions {
+  const options = checkedOptions(given, PARTITION_OPTIONS[call]);
+  const cursor = given.cursor ?? undefined;
+  if (cursor !== undefined && typeof cursor !== 'string') {
+    throw new TypeError(`cursor must be the string that a page has given, not of type ${typeof cursor}`);
+  }
+  return { ...options, ...checkedRange(given), prefix: given.prefix, cursor };
+}
+
+function checkedRange<B>(given: Omit<QueryOptions, 'start' | 'end' | 'after'> & { start?: B; end?: B; after?: B }) {
   return {
-    ...checkedOptions(given, QUERY_OPTIONS),
     start: given.start ?? undefined,
     end: given.end ?? undefined,
     after: given.after ?? undefined,

@@ -165,6 +165,28 @@ export class Store implements SharedWriter {
     return page;
   }
 
+  /** Returns the separator of the bucket, or rejects with BUCKET_NOT_FOUND or WRONG_BUCKET_TYPE. */
+  async separator(scope: Scope): Promise<number> {
+    const { session } = this;
+    const { bucket, key } = scope;
+    // The client may have no ring yet, or the bucket was created since.
+    if (!session.ring.hasSeparator(bucket)) await session.discover(scope);
+    const known = session.ring.bucket(bucket);
+    const separator = known?.separator[0];
+    if (separator !== undefined) return separator;
+    const problem = known
+      ? 'has no separator, so it has no partition keys'
+      : 'does not exist, or this user has no right in it';
+    const advice = "nothing was sent; create a bucket with 'kvctl bucket create NAME --separator /'";
+    const error = new QuorateError(
+      known ? 'WRONG_BUCKET_TYPE' : 'BUCKET_NOT_FOUND',
+      `bucket ${bucket} ${problem}; ${advice}`,
+      key,
+    );
+    error.details = { bucket };
+    throw error;
+  }
+
   /** The prefix takes the place of a key, so the page comes from an owner of its group. */
   queryPage(scope: Scope, page: Omit<QueryRequest, 'bucket' | 'prefix' | 'options'>): Promise<QueryResponse> {
     const message = { ...page, bucket: scope.bucket, prefix: scope.keyBytes, options: this.quorum(scope) };

@@ -1,7 +1,9 @@
-import type { AnyCodec } from './codecs.js';
+import { inspect, type InspectOptions, types } from 'node:util';
+import { type AnyCodec, isMerged } from './codecs.js';
 import { decodeValue, oldestFirst, resolveValue } from './coding.js';
 import { invalidRequest } from './errors.js';
 import { latestExpiry } from './expiry.js';
+import type { SortKey } from './key.js';
 import { EMPTY, toDuration, toMillis } from './protocol.js';
 import type { Report } from './results.js';
 
@@ -12,6 +14,27 @@ interface Sibling {
   readonly version?: bigint;
   readonly updateTime?: { seconds: bigint; nanos: number };
   readonly expireTime?: { seconds: bigint; nanos: number };
+}
+
+/** An entry as `JSON.stringify` writes it. All SDKs use these fields, and leave out those that do not apply. */
+export interface EntryJson {
+  key: string;
+  /** A bigint becomes its decimal digits. */
+  sortKey?: string | number;
+  /** Bytes become Base64. */
+  value?: unknown;
+  /** Takes the place of `value` if the key has several values, and the codec no resolver. */
+  siblings?: unknown[];
+  partial?: true;
+  version?: string;
+  expiresAt?: string;
+}
+
+/** What a key holds, with its sort key. A test makes one as `Object.assign(Versioned.of('key', ['hi']), { sortKey: 17 })`. */
+export type PartitionEntry<T, S extends SortKey = SortKey> = Versioned<T> & { readonly sortKey: S };
+
+export function withSortKey<T, S extends SortKey>(entry: Versioned<T>, sortKey: S): PartitionEntry<T, S> {
+  return Object.assign(entry, { sortKey });
 }
 
 /**
@@ -102,8 +125,44 @@ export class Versioned<T> {
     return this.expiry;
   }
 
+  /** Gives `JSON.stringify` the key and the decoded value. It throws CODEC_FAILED if the codec fails. */
+  toJSON(): EntryJson {
+    const { codec, stored } = this;
+    const { sortKey } = this as { sortKey?: SortKey };
+    const fields: EntryJson = { key: this.key };
+    if (sortKey !== undefined) fields.sortKey = typeof sortKey === 'bigint' ? String(sortKey) : sortKey;
+    if (stored.length > 1 && !isMerged(codec) && !codec.resolve) fields.siblings = this.siblings.map(forJson);
+    else if (stored.length > 0) fields.value = forJson(this.value);
+    if (this.partial) fields.partial = true;
+    if (this.version) fields.version = String(this.version);
+    if (this.expiry) fields.expiresAt = this.expiry.toISOString();
+    return fields;
+  }
+
+  /** Shows what `toJSON` gives, or why that fails. */
+  toString(): string {
+    return this.show({ breakLength: Infinity });
+  }
+
+  /** @internal */
+  [inspect.custom](_depth: number, options: InspectOptions): string {
+    return this.show(options);
+  }
+
+  private show(options: InspectOptions): string {
+    try {
+      return `Versioned ${inspect(this.toJSON(), options)}`;
+    } catch (error) {
+      return `Versioned ${inspect({ key: this.key, error: String(error) }, options)}`;
+    }
+  }
+
   private requireValues(): void {
     if (this.keysOnly)
       throw invalidRequest('a scan or query with keysOnly has no values; omit it, or read the key', this.key);
   }
+}
+
+function forJson(value: unknown): unknown {
+  return types.isUint8Array(value) ? Buffer.from(value).toString('base64') : value;
 }

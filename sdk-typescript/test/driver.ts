@@ -1,5 +1,6 @@
 // Performs the steps of the conformance suite. integration-tests/sdk-conformance/README.md describes the protocol.
 import { createInterface } from 'node:readline';
+import { inspect } from 'node:util';
 import {
   type Bucket,
   bytes,
@@ -8,6 +9,7 @@ import {
   type Codec,
   counter,
   DELETE,
+  integer,
   json,
   type Key,
   latest,
@@ -15,10 +17,12 @@ import {
   map,
   type Merged,
   type Options,
+  type Partition,
   QuorateError,
   type ScanOptions,
   set,
   type Settings,
+  type SortKey,
   text,
   type Versioned,
   type WatchOptions,
@@ -64,6 +68,10 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   forever?: boolean;
   holder?: string;
   onLost?: boolean;
+  partition?: string;
+  sortKey: SortKey;
+  range?: object;
+  keep: number;
 }
 
 const toHex = (data: Uint8Array) => Buffer.from(data).toString('hex');
@@ -71,7 +79,7 @@ const hex: Codec<string> = {
   encode: (digits) => bytes.encode(Buffer.from(digits, 'hex')),
   decode: (stored) => toHex(bytes.decode(stored)),
 };
-const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, hex, set, map, counter };
+const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, integer, hex, set, map, counter };
 const watches = new Map<string, AsyncGenerator<WatchPage<unknown>, never>>();
 const loops: typeof watches = new Map();
 const clients = new Map<string, { client: Client; heard: CallEvent[]; leases: Map<string, Lease> }>();
@@ -167,8 +175,58 @@ const written = ({ context, report, version = 0n }: WriteResult) => ({
   ...report,
 });
 
+async function onPartition(partition: Partition<unknown>, step: Step): Promise<object | void> {
+  const { sortKey, reverse, limit, keysOnly, pageSize, cursor } = step;
+  const options = optionsOf(step);
+  const shape = { ...options, ...step.range, reverse, limit, keysOnly, pageSize };
+  switch (step.op) {
+    case 'get':
+      return { value: (await partition.get(sortKey, options)) ?? null };
+    case 'put':
+      return written(await partition.put(sortKey, step.value, options));
+    case 'delete':
+      return written(await partition.delete(sortKey, options));
+    case 'update':
+      return { value: await partition.update(sortKey, (old) => change(step, old), options) };
+    case 'increment':
+      return { value: String(await partition.increment(sortKey, BigInt(step.by ?? 1), options)) };
+    case 'add':
+    case 'remove':
+      return partition[step.op](sortKey, step.items, options);
+    case 'members':
+      return { members: await partition.members(sortKey, options) };
+    case 'query': {
+      const entries = partition.query(shape);
+      const result = { sortKeys: [] as SortKey[], again: [] as SortKey[] };
+      for (const seen of Object.values(result)) for await (const entry of entries) seen.push(entry.sortKey);
+      return result;
+    }
+    case 'page': {
+      const page = await partition.page({ ...shape, cursor });
+      const sortKeys = page.entries.map((entry) => entry.sortKey);
+      return { sortKeys, json: page, printed: inspect(page.entries), more: Boolean(page.cursor), cursor: page.cursor };
+    }
+    case 'count':
+      return { count: await partition.count({ ...options, ...step.range }) };
+    case 'deleteBefore':
+      try {
+        return { deleted: await partition.deleteBefore(sortKey, options) };
+      } catch (error) {
+        throw error instanceof TypeError ? new QuorateError('REQUEST_INVALID', error.message) : error;
+      }
+    case 'trim':
+      return { deleted: await partition.trim(step.keep, options) };
+    case 'clear':
+      return { deleted: await partition.clear(options) };
+    default:
+      throw new Error(`unknown step ${step.op}`);
+  }
+}
+
 async function perform(step: Step): Promise<object | void> {
   if (step.op === 'connect') return connect(step);
+  if (step.partition !== undefined && step.op !== 'close')
+    return onPartition(bucketOf(step).partition(step.partition), step);
   const { client, heard, leases } = clients.get(step.client)!;
   const options = optionsOf(step);
   switch (step.op) {

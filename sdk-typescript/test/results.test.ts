@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { QuorateError, Versioned } from '../src/index.js';
+import { inspect } from 'node:util';
+import { integer, QuorateError, Versioned } from '../src/index.js';
 
 void test('a test can make results', () => {
   const expiresAt = new Date('2030-01-01T00:00:00.250Z');
@@ -11,6 +12,33 @@ void test('a test can make results', () => {
   const several = Versioned.of('key', [3, 1, 2]);
   assert.deepEqual(several.siblings, [3, 1, 2]);
   assert.throws(() => several.value, { reason: 'CONFLICT' });
+});
+
+void test('an entry can be printed and returned as JSON', () => {
+  const one = Versioned.of('alice', [{ city: 'Oslo' }], { version: 2n ** 60n, expiresAt: new Date('2030-01-01') });
+  assert.deepEqual(JSON.parse(JSON.stringify(Object.assign(one, { sortKey: 2n ** 60n }))), {
+    key: 'alice',
+    sortKey: '1152921504606846976',
+    value: { city: 'Oslo' },
+    version: '1152921504606846976',
+    expiresAt: '2030-01-01T00:00:00.000Z',
+  });
+  for (const shown of [inspect([one]), String(one)]) assert.match(shown, /key: 'alice'.*city: 'Oslo'/s);
+  const several = Versioned.of('bob', [Buffer.of(255), Buffer.from('a')]);
+  assert.deepEqual(several.toJSON(), { key: 'bob', siblings: ['/w==', 'YQ=='] });
+  assert.deepEqual(Versioned.of('gone', []).toJSON(), { key: 'gone' });
+});
+
+void test('an entry that cannot be decoded can still be printed', () => {
+  const broken = new Versioned(integer, 'views', [{ value: Buffer.from('1e3'), versionId: '' }], Buffer.of(), false);
+  assert.match(inspect(broken), /views.*CODEC_FAILED/s);
+  assert.throws(() => JSON.stringify(broken), /no decimal number/);
+});
+
+void test('integers are decimal digits, and are never rounded', () => {
+  assert.deepEqual([integer.encode(-17), integer.decode(Buffer.from('-17'))], [Buffer.from('-17'), -17]);
+  assert.throws(() => integer.decode(Buffer.from('9007199254740993')), /read it as text/);
+  assert.throws(() => integer.encode(1.5), /no safe integer/);
 });
 
 void test('the type of reasons has those of the manual, and no others', () => {

@@ -20,7 +20,7 @@ interface Found {
 }
 
 /** Starts the timeout of one call. */
-type NewScope = (key: Key, options: Options) => Scope;
+export type NewScope = (key: Key, options: Options) => Scope;
 
 /**
  * Deletes the keys that a query finds, in batches, and stops after the first batch with a failure. Each delete has the
@@ -31,11 +31,15 @@ export async function deleteRange(
   newScope: NewScope,
   prefix: Key,
   options: QueryOptions<Key>,
+  chosen: (key: Uint8Array) => boolean = () => true,
 ): Promise<number> {
   const whole = newScope(prefix, options);
   refuseTouch(whole);
   if (options.context || options.ifAbsent || options.ifCurrent) {
-    throw invalidRequest('deleteRange uses the contexts of its query; omit context, ifAbsent and ifCurrent', whole.key);
+    throw invalidRequest(
+      'deleting a range uses the contexts of its query; omit context, ifAbsent and ifCurrent',
+      whole.key,
+    );
   }
   // A query of keys only would give no contexts.
   const reading = { ...options, mode: undefined, keysOnly: false };
@@ -43,7 +47,7 @@ export async function deleteRange(
   let deleted = 0;
   let batch: Found[] = [];
   for await (const { keyBytes, context, partial } of query(store, newScope(prefix, reading), bytes, reading)) {
-    if (batch.push({ keyBytes, context, partial }) < MAX_CONCURRENT_KEYS) continue;
+    if (!chosen(keyBytes) || batch.push({ keyBytes, context, partial }) < MAX_CONCURRENT_KEYS) continue;
     deleted += await countDeleted(batch.map(deleteKey));
     batch = [];
   }

@@ -8,7 +8,7 @@ import type { Store } from '../store.js';
 import type { Versioned } from '../versioned.js';
 import { checkListing, listed } from './listing.js';
 
-const MAX_PAGE_SIZE = 1000;
+export const MAX_PAGE_SIZE = 1000;
 
 /** Yields the keys of one partition key in order, and reads each page when the loop needs it. */
 export async function* query<T>(

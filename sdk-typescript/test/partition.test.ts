@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
+import { bytes, type SortKey } from '../src/index.js';
+import { encodeName, encodeSortKey, PartitionKeys } from '../src/partition-keys.js';
+import { connected } from './fake-node.js';
+
+async function partitioned(context: TestContext) {
+  const { node, client, bucket, writes } = await connected(context);
+  node.topology = { ...node.topology, level: 8, buckets: [{ name: 'default', id: 0, separator: Buffer.from('/') }] };
+  return { node, client, bucket, writes, room: bucket.partition('a') };
+}
+
+const keyOf = (sortKey: SortKey) => Buffer.concat([Buffer.from('a/'), encodeSortKey(sortKey)]);
+const page = (...sortKeys: SortKey[]) => ({
+  entries: sortKeys.map((sortKey) => ({ key: keyOf(sortKey), context: Buffer.from(`of ${sortKey}`) })),
+});
+
+void test('keys and cursors are those of the vectors that all SDKs share', () => {
+  const file = '../integration-tests/sdk-conformance/partition-vectors.csv';
+  const rows = readFileSync(file, 'utf8').trim().split('\n').slice(1);
+  assert.ok(rows.length > 40);
+  const textOf = (hex: string) => Buffer.from(hex, 'hex').toString();
+  const numberOf = (digits: string) => (Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits));
+  for (const row of rows) {
+    const [separator = '', name = '', kind, given = '', hex = '', forward = '', backward = '', note] = row.split(',');
+    const keys = new PartitionKeys('default', encodeName(textOf(name)), parseInt(separator, 16));
+    const sortKey = kind === 'number' ? numberOf(given) : textOf(given);
+    const key = Buffer.from(hex, 'hex');
+    assert.deepEqual([keys.key(encodeSortKey(sortKey)), keys.sortKey(key)], [key, sortKey], note);
+    assert.deepEqual([keys.cursor(key, false), keys.cursor(key, true)], [forward, backward], note);
+    assert.deepEqual([keys.keyIn(forward, false), keys.keyIn(backward, true)], [key, key], note);
+  }
+});
+
+void test('what would widen a delete is refused', async (context) => {
+  const { node, room } = await partitioned(context);
+  const newest: number[] = [];
+  await assert.rejects(room.deleteBefore(newest[99]!), /not of type Undefined/);
+  await assert.rejects(room.deleteBefore(''), /is empty/);
+  for (const bound of [NaN, Infinity, 1.5, 2 ** 53, -1, 2n ** 63n]) {
+    await assert.rejects(room.deleteBefore(bound), { reason: 'REQUEST_INVALID' });
+  }
+  await assert.rejects(room.trim(newest[0]!), /keep must be at least 1/);
+  await assert.rejects(room.trim(-1), /keep must be an integer from 1/);
+  await assert.rejects(room.clear({ end: 5 } as object), /unknown option "end"/);
+  await assert.rejects(room.count({ limit: 5 } as object), /unknown option "limit"/);
+  assert.deepEqual(node.queries, []);
+});
+
+void test('a name must be whole text', async (context) => {
+  const { bucket } = await partitioned(context);
+  assert.throws(() => bucket.partition('\ud83d'), /whole characters/);
+  assert.throws(() => bucket.partition(undefined as never), TypeError);
+});
+
+void test('a string as the bound deletes no number', async (context) => {
+  const { node, room, writes } = await partitioned(context);
+  node.pages = [page(3, 17, '4')];
+  assert.equal(await room.deleteBefore('5'), 1);
+  assert.deepEqual(
+    writes.map((write) => write.context?.toString()),
+    ['of 4'],
+  );
+});
+
+void test('trim deletes nothing from a short partition', async (context) => {
+  const { node, room } = await partitioned(context);
+  node.pages = [page(9)];
+  assert.deepEqual([await room.trim(2), node.queries.length], [0, 1]);
+});
+
+void test('a loop after one that was left begins anew', async (context) => {
+  const { node, room } = await partitioned(context);
+  node.pages = [page(1, 2), page(1, 2)];
+  const query = room.query();
+  const seen: SortKey[] = [];
+  for await (const { sortKey } of query) if (seen.push(sortKey)) break;
+  for await (const { sortKey } of query) seen.push(sortKey);
+  assert.deepEqual(seen, [1, 1, 2]);
+});
+
+void test('a value that changes while the client looks for the separator is stored as it was', async (context) => {
+  const { client, writes } = await partitioned(context);
+  const value = Buffer.from('first');
+  const put = client.bucket('default', bytes).partition('a').put(1, value);
+  value.fill(0);
+  await put;
+  assert.equal(writes[0]?.value?.toString(), 'first');
+});
