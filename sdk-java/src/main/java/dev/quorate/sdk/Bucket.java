@@ -639,8 +639,19 @@ public final class Bucket<T> {
     }
 
     /**
+     * The handle for one partition key. It sends nothing. The bucket needs a separator: {@code kvctl bucket create NAME --separator /}.
+     *
+     * @param name any text but the empty one
+     */
+    public Partition<T> partition(String name) {
+        return new Partition<>(engine, shape, this, requireNonNull(name, "name"));
+    }
+
+    /**
      * The keys of one partition key in the order of their sort keys; see {@link Query}. Sends nothing until the first key is asked for. The bucket needs a
      * separator: {@code kvctl bucket create NAME --separator /}.
+     *
+     * <p>Prefer {@link #partition}, which escapes the partition key and orders numbers. This call takes keys as they are stored.
      *
      * @param prefix the partition key, the separator, and optionally the beginning of the sort key
      */
@@ -676,6 +687,8 @@ public final class Bucket<T> {
     /**
      * Deletes the keys that {@link #query} finds for the same arguments, each with the context that the query gives. So it removes what the query saw, in
      * every type of bucket and under every policy for blind writes. It is not a transaction: a key that is written meanwhile may stay.
+     *
+     * <p>Prefer {@code deleteBefore}, {@code trim} and {@code clear} of a {@link #partition}, which escapes the partition key and refuses a missing bound.
      *
      * @return how many keys it has deleted
      * @throws QuorateException the first failure of a page or a delete. Some keys may be deleted by then; call it again for the others

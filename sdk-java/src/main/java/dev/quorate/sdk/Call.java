@@ -227,6 +227,11 @@ abstract class Call<A> extends Exchange implements Runnable {
         return TopologyCheck.LIFECYCLE_LEVEL;
     }
 
+    /** Ends a call that needs nothing but this ring, and returns whether it has. */
+    boolean endsWith(Ring ring) {
+        return false;
+    }
+
     /** Whether a topology that is out of date would cost more than a hop. */
     boolean needsPresentTopology() {
         return placement == null ? isWrite() || demand != null : unmetDemand() != null;

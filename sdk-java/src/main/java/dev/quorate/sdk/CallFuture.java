@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,6 +35,25 @@ final class CallFuture<A> extends CompletableFuture<A> {
             }
         });
         return copy;
+    }
+
+    /** Ends as the step that follows the other one does. Unlike {@code thenCompose}, it passes on a failure unwrapped. */
+    static <A, B> CompletableFuture<B> composed(
+            CompletableFuture<A> original, Function<A, CompletableFuture<B>> next, Engine engine) {
+        CallFuture<B> copy = new CallFuture<>(engine);
+        var unused = original.thenCompose(next).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                copy.complete(answer);
+            } else {
+                copy.completeExceptionally(unwrapped(failure));
+            }
+        });
+        return copy;
+    }
+
+    static Throwable unwrapped(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     @Override

@@ -29,6 +29,13 @@ public interface Codec<T> {
         return of(text -> Utf8.encode("the text", text), Codec::strictUtf8);
     }
 
+    /** Whole numbers as decimal digits, which is how counters are read and what {@code increment} changes. */
+    static Codec<Long> integer() {
+        return of(
+                number -> number.toString().getBytes(StandardCharsets.US_ASCII),
+                digits -> Long.parseLong(new String(digits, StandardCharsets.US_ASCII)));
+    }
+
     /**
      * JSON, written and read by Jackson 3, which the program adds to its own dependencies. Unknown properties are ignored, and missing ones are null or zero. For a
      * generic type or a mapper of your own, use {@link #of}.

@@ -272,6 +272,9 @@ final class Engine implements Cluster.Listener {
             cluster.bootstrap();
             return;
         }
+        if (call.endsWith(known)) {
+            return;
+        }
         String objection = call.isLocalQuorum() ? cluster.objectionToLocalQuorum() : null;
         if (objection != null) {
             fail(call, call.refusal(QuorateException.Reason.QUORUM_INVALID, objection));

@@ -12,6 +12,9 @@ import java.util.NoSuchElementException;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -79,35 +82,53 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         return StreamSupport.stream(spliterator(), false);
     }
 
-    /** Reads all pages without blocking. From here on, the query belongs to the client's loop. */
-    CompletableFuture<List<ScanEntry<T>>> collect() {
-        if (wanted == QueryOptions.NO_LIMIT) {
+    static void requireLimit(long limit) {
+        if (limit == QueryOptions.NO_LIMIT) {
             throw new IllegalArgumentException(
                     "options has no limit, but queryAsync holds all entries in memory; use withLimit, or iterate over query");
         }
-        CallFuture<List<ScanEntry<T>>> result = new CallFuture<>(engine);
-        collectInto(new ArrayList<>(), result);
+    }
+
+    CompletableFuture<List<ScanEntry<T>>> collect() {
+        requireLimit(wanted);
+        List<ScanEntry<T>> entries = new ArrayList<>();
+        return forEachEntry(entries::add, () -> Collections.unmodifiableList(entries));
+    }
+
+    <A> CompletableFuture<A> forEachEntry(Consumer<ScanEntry<T>> action, Supplier<A> answer) {
+        return forEachPage(
+                entries -> {
+                    entries.forEach(action);
+                    return CompletableFuture.completedFuture(true);
+                },
+                answer);
+    }
+
+    /** Reads all pages without blocking, each when the work on the one before has ended. From here on, the query belongs to the client's loop. */
+    <A> CompletableFuture<A> forEachPage(Function<List<ScanEntry<T>>, CompletableFuture<?>> work, Supplier<A> answer) {
+        CallFuture<A> result = new CallFuture<>(engine);
+        nextPage(work, answer, result);
         return result;
     }
 
-    private void collectInto(List<ScanEntry<T>> entries, CompletableFuture<List<ScanEntry<T>>> result) {
-        page.forEachRemaining(entry -> entries.add(give(entry)));
+    private <A> void nextPage(
+            Function<List<ScanEntry<T>>, CompletableFuture<?>> work, Supplier<A> answer, CompletableFuture<A> result) {
         if (after == null || result.isDone()) { // The program may have cancelled it.
-            result.complete(Collections.unmodifiableList(entries));
+            result.complete(answer.get());
             return;
         }
-        var unused = read(after, false).whenComplete((response, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-            }
-            try {
-                turnTo(response);
-                collectInto(entries, result);
-            } catch (RuntimeException thrown) {
-                result.completeExceptionally(thrown);
-            }
-        });
+        var unused = read(after, false)
+                .thenCompose(response -> {
+                    turnTo(response);
+                    return work.apply(
+                            response.getEntriesList().stream().map(this::give).toList());
+                })
+                .thenRun(() -> nextPage(work, answer, result))
+                .whenComplete((none, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(CallFuture.unwrapped(failure));
+                    }
+                });
     }
 
     /** Reads pages until one has an entry; false at the end. A page that covers only deleted keys is empty, and is not the end. */

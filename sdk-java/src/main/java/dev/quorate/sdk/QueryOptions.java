@@ -129,6 +129,10 @@ public final class QueryOptions {
                 .orElseThrow();
     }
 
+    boolean reverse() {
+        return request.getReverse();
+    }
+
     boolean keysOnly() {
         return request.getKeysOnly();
     }

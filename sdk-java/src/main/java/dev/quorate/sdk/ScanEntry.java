@@ -2,8 +2,10 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One key that a {@link Scan} or a {@link Query} has found. Thread-safe. */
@@ -46,8 +48,22 @@ public final class ScanEntry<T> {
         return versioned;
     }
 
+    /**
+     * The key and the decoded value, for any JSON library; docs/sdks.md lists the fields. Jackson calls this by itself.
+     *
+     * @throws QuorateException with {@code CODEC_FAILED} if the codec fails
+     */
+    @JsonValue
+    public Map<String, Object> toMap() {
+        return toMap(null);
+    }
+
+    Map<String, Object> toMap(@Nullable SortKey sortKey) {
+        return EntryFields.of(key(), sortKey, versioned);
+    }
+
     @Override
     public String toString() {
-        return "ScanEntry[key=" + key() + "]";
+        return EntryFields.show("ScanEntry", key(), this::toMap);
     }
 }

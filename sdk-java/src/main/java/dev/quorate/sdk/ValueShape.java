@@ -27,6 +27,12 @@ record ValueShape<T>(
         }
     }
 
+    /** Encodes the value now, and returns a shape that gives those bytes for it later. */
+    ValueShape<T> withEncoded(T value) {
+        byte[] stored = encode(value);
+        return new ValueShape<>(bucket, Codec.of(same -> stored, codec::decode), resolver, demand);
+    }
+
     T decode(byte[] bytes) {
         try {
             // Null would pass for a deletion, and the next update for the first value of the key.

@@ -335,13 +335,20 @@ public final class Versioned<T> {
                                                     .toList())),
                     null);
         }
-        return shape.resolve(
-                shape.resolver(),
-                siblings.stream()
-                        .sorted(Comparator.<Sibling<T>, Instant>comparing(Sibling::updateTime)
-                                .thenComparing(Sibling::versionId))
-                        .map(Sibling::value)
-                        .toList());
+        return shape.resolve(shape.resolver(), valuesOldestFirst());
+    }
+
+    boolean hasResolver() {
+        return shape != null && shape.resolver() != null;
+    }
+
+    /** In an order on which all clients agree. */
+    List<T> valuesOldestFirst() {
+        return siblings().stream()
+                .sorted(Comparator.<Sibling<T>, Instant>comparing(Sibling::updateTime)
+                        .thenComparing(Sibling::versionId))
+                .map(Sibling::value)
+                .toList();
     }
 
     @Override

@@ -2,7 +2,9 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.protobuf.ByteString;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** The state of a key at some time after it has changed. Thread-safe. */
@@ -42,8 +44,14 @@ public final class WatchEntry<T> {
         return versioned.get();
     }
 
+    /** As {@link ScanEntry#toMap()}. A key that is gone has no value. */
+    @JsonValue
+    public Map<String, Object> toMap() {
+        return EntryFields.of(key(), null, versioned());
+    }
+
     @Override
     public String toString() {
-        return "WatchEntry[key=" + key() + ", present=" + isPresent() + "]";
+        return EntryFields.show("WatchEntry", key(), this::toMap);
     }
 }

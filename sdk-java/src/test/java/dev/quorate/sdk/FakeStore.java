@@ -76,7 +76,7 @@ final class FakeStore {
                 .toList();
     }
 
-    /** Counts deleted keys towards the limit, so that pages may be empty. It ignores the start and the end. */
+    /** Counts deleted keys towards the limit, so that pages may be empty. */
     synchronized QueryResponse page(QueryRequest request) {
         Comparator<ByteString> ascending = ByteString.unsignedLexicographicalComparator();
         Comparator<ByteString> order = request.getReverse() ? ascending.reversed() : ascending;
@@ -84,6 +84,8 @@ final class FakeStore {
                 .filter(key ->
                         key.bucket().equals(request.getBucket()) && key.key().startsWith(request.getPrefix()))
                 .filter(key -> request.getAfter().isEmpty() || order.compare(key.key(), request.getAfter()) > 0)
+                .filter(key -> ascending.compare(key.key(), request.getStart()) >= 0)
+                .filter(key -> request.getEnd().isEmpty() || ascending.compare(key.key(), request.getEnd()) < 0)
                 .sorted(Comparator.comparing(ObjectKey::key, order))
                 .limit(request.getLimit())
                 .toList();

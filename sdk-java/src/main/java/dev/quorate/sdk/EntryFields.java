@@ -1,0 +1,59 @@
+package dev.quorate.sdk;
+
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The fields that all SDKs give an entry in JSON, without those that do not apply. docs/sdks.md lists them. */
+final class EntryFields {
+    private static final DateTimeFormatter MILLIS = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    private EntryFields() {}
+
+    /** @param state null for an entry without values */
+    static Map<String, Object> of(String key, @Nullable SortKey sortKey, @Nullable Versioned<?> state) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("key", key);
+        if (sortKey != null) {
+            fields.put("sortKey", sortKey.isNumber() ? Long.valueOf(sortKey.number()) : sortKey.toString());
+        }
+        if (state == null || !state.isPresent()) {
+            return fields;
+        }
+        if (state.isConflict() && !state.hasResolver()) {
+            fields.put(
+                    "siblings",
+                    state.valuesOldestFirst().stream().map(EntryFields::forJson).toList());
+        } else {
+            fields.put("value", forJson(state.value()));
+        }
+        if (state.isPartial()) {
+            fields.put("partial", true);
+        }
+        if (state.version() != 0) {
+            fields.put("version", Long.toUnsignedString(state.version()));
+        }
+        state.expiresAt().ifPresent(end -> fields.put("expiresAt", MILLIS.format(end)));
+        return fields;
+    }
+
+    /** Shows the fields, or why they cannot be decoded. */
+    static String show(String type, String key, Supplier<Map<String, Object>> fields) {
+        try {
+            return type + fields.get();
+        } catch (QuorateException undecodable) {
+            return type + "{key=" + key + ", error=" + undecodable.getMessage() + "}";
+        }
+    }
+
+    private static Object forJson(Object value) {
+        return value instanceof byte[] bytes ? Base64.getEncoder().encodeToString(bytes) : value;
+    }
+}

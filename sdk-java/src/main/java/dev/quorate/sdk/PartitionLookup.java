@@ -1,0 +1,61 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.sdk.routing.PartitionFormat;
+import dev.quorate.sdk.routing.Ring;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the keys of one partition key. It looks the separator up for each call, since a bucket may be created again with another one. Thread-safe. */
+final class PartitionLookup {
+    private record Started<A>(CompletableFuture<A> result) {}
+
+    private final Engine engine;
+    private final Waiting waiting;
+    private final String bucket;
+    private final ByteString name;
+
+    /** Ends when the latest call with a future has been started. Guarded by this. */
+    private CompletableFuture<?> lastStarted = CompletableFuture.completedFuture(true);
+
+    PartitionLookup(Engine engine, String bucket, ByteString name) {
+        this.engine = engine;
+        this.waiting = new Waiting(engine);
+        this.bucket = bucket;
+        this.name = name;
+    }
+
+    PartitionKeys await(@Nullable Duration timeout) {
+        waiting.refuseLoopThread();
+        return keysWith(waiting.await(separator(timeout, true), timeout, false));
+    }
+
+    /** Starts the call once the separator is known, and not before the earlier ones, so that writes of one key keep their order. */
+    synchronized <A> CompletableFuture<A> then(
+            @Nullable Duration timeout, Function<PartitionKeys, CompletableFuture<A>> call) {
+        CompletableFuture<Byte> separator = separator(timeout, false);
+        CompletableFuture<Started<A>> started = lastStarted
+                .thenCompose(earlier -> separator)
+                .thenApply(found -> new Started<>(call.apply(keysWith(found))));
+        lastStarted = started.handle((underWay, failure) -> true);
+        return CallFuture.composed(started, Started::result, engine);
+    }
+
+    private PartitionKeys keysWith(byte separator) {
+        return new PartitionKeys(bucket, PartitionFormat.prefix(name, separator));
+    }
+
+    private CompletableFuture<Byte> separator(@Nullable Duration timeout, boolean mayBlock) {
+        Ring ring = engine.ring();
+        Ring.BucketPlacement known = ring == null ? null : ring.bucket(bucket);
+        if (known != null && known.hasSeparator()) {
+            return CompletableFuture.completedFuture((byte) known.separator());
+        }
+        long nowNanos = engine.nanos();
+        SeparatorCall call = new SeparatorCall(engine, bucket, nowNanos, engine.deadlineNanos(nowNanos, timeout));
+        engine.submit(call, name.size(), mayBlock);
+        return call.result;
+    }
+}

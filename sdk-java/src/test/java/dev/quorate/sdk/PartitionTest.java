@@ -1,0 +1,130 @@
+package dev.quorate.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.sdk.QuorateException.Reason;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PartitionTest {
+    private static final WriteOptions WRITING = WriteOptions.DEFAULT;
+
+    private FakeCluster cluster;
+    private QuorateClient client;
+    private Partition<String> room;
+
+    @BeforeEach
+    void start() {
+        cluster = new FakeCluster(1);
+        cluster.level = 8;
+        cluster.buckets.put("messages", 2);
+        cluster.grouped.add("messages");
+        client = cluster.client();
+        room = client.bucket("messages", Codec.utf8()).partition("dev");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        cluster.close();
+    }
+
+    private void fill(int keys) {
+        IntStream.range(0, keys)
+                .mapToObj(number -> room.putAsync(SortKey.of(number), "v" + number, WRITING))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static List<String> sortKeys(Stream<PartitionEntry<String>> entries) {
+        return entries.map(entry -> entry.sortKey().toString()).toList();
+    }
+
+    private static Reason reasonOf(CompletableFuture<?> call) {
+        return ((QuorateException) call.handle((answer, failure) -> failure).join()).reason();
+    }
+
+    @Test
+    void putsThatWaitForTheSeparatorKeepTheirOrderAndTheirValues() {
+        cluster.buckets.put("later", 3);
+        cluster.grouped.add("later");
+        cluster.changeRing();
+        Partition<byte[]> fresh = client.bucket("later").partition("dev");
+        byte[] reused = new byte[1];
+        CompletableFuture<?>[] puts = new CompletableFuture<?>[100];
+        for (int i = 0; i < puts.length; i++) {
+            reused[0] = (byte) i;
+            puts[i] = fresh.putAsync(SortKey.of(i % 50), reused, WRITING);
+        }
+        CompletableFuture.allOf(puts).join();
+
+        assertThat(fresh.query())
+                .hasSize(50)
+                .allSatisfy(entry -> assertThat(entry.value())
+                        .containsExactly((byte) (entry.sortKey().number() + 50)));
+    }
+
+    @Test
+    void callsWithFuturesCountAndDeleteOverSeveralPages() {
+        fill(150);
+        room.put("note", "text");
+
+        assertThat(room.countAsync(PartitionOptions.DEFAULT.withPageSize(60)).join())
+                .isEqualTo(151);
+        assertThat(room.deleteBeforeAsync(SortKey.of("5"), WRITING).join()).isZero();
+        assertThat(room.deleteBeforeAsync(SortKey.of(70), WRITING).join()).isEqualTo(70);
+        assertThat(room.trimAsync(82, WRITING).join()).isZero();
+        assertThat(room.trimAsync(3, WRITING).join()).isEqualTo(78);
+        assertThat(sortKeys(room.queryAsync(PartitionOptions.DEFAULT.withLimit(9)).join().stream()))
+                .containsExactly("148", "149", "note");
+        assertThat(room.clearAsync(WRITING).join()).isEqualTo(3);
+    }
+
+    @Test
+    void clearingWithAFutureReadsAKeyAgainWhoseEntryLacksSiblings() {
+        cluster.plainWrites = false;
+        for (int i = 0; i < 3; i++) {
+            room.put(SortKey.of(1), Versioned.of("sibling " + i, Context.EMPTY), WRITING);
+        }
+        assertThat(room.get(1).siblings()).hasSize(3);
+        cluster.nodes.forEach(node -> node.siblingsPerAnswer = 1);
+
+        assertThat(room.clearAsync(WRITING).join()).isEqualTo(1);
+        assertThat(room.count()).isZero();
+    }
+
+    @Test
+    void aFutureFailsWithTheCauseItself() {
+        assertThat(reasonOf(room.pageAsync(PartitionOptions.DEFAULT, "damaged!")))
+                .isEqualTo(Reason.REQUEST_INVALID);
+        assertThat(reasonOf(room.clearAsync(WRITING.withIfCurrent(true)))).isEqualTo(Reason.REQUEST_INVALID);
+        assertThat(reasonOf(client.bucket("default").partition("dev").clearAsync(WRITING)))
+                .isEqualTo(Reason.WRONG_BUCKET_TYPE);
+    }
+
+    @Test
+    void aLoopAfterOneThatWasLeftBeginsAnew() {
+        fill(2);
+        PartitionQuery<String> query = room.query();
+
+        assertThat(query.iterator().next().value()).isEqualTo("v0");
+        assertThat(sortKeys(query.stream())).containsExactly("0", "1");
+    }
+
+    @Test
+    void whatWouldWidenADeleteIsRefused() {
+        fill(2);
+
+        assertThatThrownBy(() -> room.deleteBefore("")).hasMessageContaining("is empty");
+        assertThatThrownBy(() -> room.deleteBefore(-1)).hasMessageContaining("from 0");
+        assertThatThrownBy(() -> room.trim(0)).hasMessageContaining("use clear");
+        assertThat(room.deleteBefore("5")).isZero();
+        assertThat(room.count()).isEqualTo(2);
+    }
+}
