@@ -83,6 +83,8 @@ class GroupCommandsTest {
         "del a/1 --start a/1 -b chats, --start needs --prefix",
         "del --prefix a/ --start a/1 --yes, default has none",
         "import - -b chats --key-separator :, the bucket has the separator /",
+        "import - -b chats --sort-key-type text, needs exactly two --key-column",
+        "import - -b chats --key-column a --key-column b --sort-key-type text --sort-key-digits 5, exclude each other",
         "import - -b chats --sort-key-digits 5, need two --key-column"
     })
     void aMistakeIsNamedAndSendsNothing(String line, String message) {

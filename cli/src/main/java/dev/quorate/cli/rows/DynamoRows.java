@@ -98,12 +98,12 @@ final class DynamoRows implements JsonLines.Mapping {
         if (numeric && joiner.hasUnchosenOrder()) {
             throw CommandFailure.usage(
                     origin + ": the sort key '" + name + "' is a number, and as text 10 would come before 9",
-                    "add --sort-key-digits 20, which pads whole numbers with zeros; or --sort-key-digits 0, if the order of text is right");
+                    "add --sort-key-type number, which stores whole numbers as the SDKs do; or add --sort-key-digits 0, if the order of text is right");
         }
         if (!numeric && joiner.pads()) {
             throw CommandFailure.usage(
                     origin + ": the sort key '" + name + "' is no number, and keeps its order as it is",
-                    "leave out --sort-key-digits");
+                    options.sortKeyType == null ? "leave out --sort-key-digits" : "use --sort-key-type text");
         }
         ByteString written = bytes(typed);
         return joiner.pads() ? ByteString.copyFromUtf8(asDigits(written.toStringUtf8())) : written;

@@ -40,6 +40,14 @@ public final class FileOptions {
     String keySeparator;
 
     @Option(
+            names = "--sort-key-type",
+            paramLabel = "TYPE",
+            description =
+                    "number or text: make the keys that the SDKs' handle of a partition key makes. The first key column is the partition key, which is escaped, and the second a sort key of this type.")
+    @Nullable
+    SortKeyType sortKeyType;
+
+    @Option(
             names = "--sort-key-digits",
             paramLabel = "NUMBER",
             description =
@@ -117,6 +125,11 @@ public final class FileOptions {
     @Nullable
     Separator bucketSeparator;
 
+    enum SortKeyType {
+        number,
+        text
+    }
+
     enum Spaces {
         keep,
         trim
@@ -153,6 +166,12 @@ public final class FileOptions {
         CommandFailure.require(
                 keys.size() > 1 || (sortKeyDigits == null && !hexPartitionKey),
                 "--sort-key-digits and --hex-partition-key need two --key-column or --key-attribute: the partition key, and the sort key");
+        CommandFailure.require(
+                sortKeyType == null || keys.size() == 2,
+                "--sort-key-type needs exactly two --key-column or --key-attribute: the partition key, and the sort key");
+        CommandFailure.require(
+                sortKeyType == null || sortKeyDigits == null,
+                "--sort-key-type and --sort-key-digits exclude each other");
         CommandFailure.require(
                 sortKeyDigits == null || (sortKeyDigits >= 0 && sortKeyDigits <= KeyJoiner.MOST_DIGITS),
                 "--sort-key-digits must be 0 to " + KeyJoiner.MOST_DIGITS + ", not " + sortKeyDigits);

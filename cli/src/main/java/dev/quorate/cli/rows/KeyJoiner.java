@@ -3,8 +3,10 @@ package dev.quorate.cli.rows;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.Separator;
+import dev.quorate.sdk.routing.PartitionFormat;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -36,15 +38,23 @@ final class KeyJoiner {
                 ? ofBucket.bytes()
                 : RawText.bytes(Objects.requireNonNullElse(options.keySeparator, "/"));
         digits = Objects.requireNonNullElse(options.sortKeyDigits, 0);
+        if (options.sortKeyType != null && ofBucket == null) {
+            throw CommandFailure.usage(
+                    "--sort-key-type needs a --bucket that has a separator; nothing was written",
+                    "create one with 'kvctl bucket create NAME --separator /', and name it with --bucket");
+        }
     }
 
     boolean pads() {
-        return digits > 0;
+        return digits > 0 || options.sortKeyType == FileOptions.SortKeyType.number;
     }
 
     /** Whether the last of several parts decides the order of queries, and the user has not said how numbers are to sort. */
     boolean hasUnchosenOrder() {
-        return ofBucket != null && options.keys.size() > 1 && options.sortKeyDigits == null;
+        return ofBucket != null
+                && options.keys.size() > 1
+                && options.sortKeyDigits == null
+                && options.sortKeyType == null;
     }
 
     /** For files without types, where only numbers of different lengths or with a sign show that the order of text may be unwanted. */
@@ -59,18 +69,18 @@ final class KeyJoiner {
             if (wholeDigits != firstWholeDigits || !number.group(1).isEmpty()) {
                 sink.warn(
                         origin,
-                        "sort keys are numbers that sort as text, so queries give 10 before 9; to pad them with zeros, empty the bucket and import with --sort-key-digits");
+                        "sort keys are numbers that sort as text, so queries give 10 before 9; to pad them with zeros, empty the bucket and import with --sort-key-type number, or with --sort-key-digits");
             }
         }
     }
 
     ByteString join(List<ByteString> parts) throws BadRowException {
+        if (options.sortKeyType != null) {
+            return asTheSdks(partitionKey(parts), parts.get(1));
+        }
         ByteString key = ByteString.EMPTY;
         for (int i = 0; i < parts.size() - 1; i++) {
-            ByteString part = i == 0 && options.hexPartitionKey
-                    ? ByteString.copyFromUtf8(
-                            HexFormat.of().formatHex(parts.get(i).toByteArray()))
-                    : parts.get(i);
+            ByteString part = i == 0 ? partitionKey(parts) : parts.get(i);
             ByteString ended = part.concat(separator);
             if (ended.toString(ISO_8859_1).indexOf(separator.toString(ISO_8859_1)) < part.size()) {
                 throw containsSeparator(part, i == 0);
@@ -81,6 +91,32 @@ final class KeyJoiner {
         return key.concat(pads() ? padded(last.toStringUtf8()) : last);
     }
 
+    private ByteString partitionKey(List<ByteString> parts) {
+        return options.hexPartitionKey
+                ? ByteString.copyFromUtf8(HexFormat.of().formatHex(parts.get(0).toByteArray()))
+                : parts.get(0);
+    }
+
+    private ByteString asTheSdks(ByteString partitionKey, ByteString sortKey) throws BadRowException {
+        if (partitionKey.isEmpty()) {
+            throw new BadRowException("the partition key is empty");
+        }
+        return PartitionFormat.prefix(partitionKey, separator.byteAt(0))
+                .concat(
+                        pads()
+                                ? PartitionFormat.storedNumber(wholeNumber(sortKey.toStringUtf8()))
+                                : PartitionFormat.storedText(sortKey));
+    }
+
+    private static long wholeNumber(String number) throws BadRowException {
+        try {
+            return Long.parseLong("0" + significantDigits(number, "--sort-key-type number"));
+        } catch (NumberFormatException tooHigh) {
+            throw new BadRowException("the sort key " + BadRowException.quote(number) + " is above " + Long.MAX_VALUE
+                    + ", the highest number of --sort-key-type number");
+        }
+    }
+
     private BadRowException containsSeparator(ByteString part, boolean first) {
         return new BadRowException("the key's part " + BadRowException.quote(part.toStringUtf8())
                 + " contains the separator "
@@ -89,17 +125,21 @@ final class KeyJoiner {
                 + (ofBucket == null
                         ? "choose another with --key-separator"
                         : "import into a bucket with another --separator"
-                                + (first ? ", or add --hex-partition-key" : "")));
+                                + (first ? ", or add --hex-partition-key or --sort-key-type" : "")));
     }
 
     /** Takes digits, and the 7.0 of a column of floats. It refuses 1.000, which is one in some countries and a thousand in others. */
-    private ByteString padded(String number) throws BadRowException {
+    private static String significantDigits(String number, String option) throws BadRowException {
         Matcher whole = DIGITS.matcher(number);
         if (!whole.matches()) {
             throw new BadRowException("the sort key " + BadRowException.quote(number)
-                    + " is not made of digits alone, so --sort-key-digits cannot keep its order");
+                    + " is not made of digits alone, so " + option + " cannot keep its order");
         }
-        String significant = whole.group(1).replaceFirst("^0+", "");
+        return whole.group(1).replaceFirst("^0+", "");
+    }
+
+    private ByteString padded(String number) throws BadRowException {
+        String significant = significantDigits(number, "--sort-key-digits");
         if (significant.length() > digits) {
             throw new BadRowException("the sort key " + BadRowException.quote(number) + " has " + significant.length()
                     + " digits, and --sort-key-digits is " + digits + "; empty the bucket, and import with more");

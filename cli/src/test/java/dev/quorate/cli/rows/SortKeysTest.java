@@ -3,9 +3,13 @@ package dev.quorate.cli.rows;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.Separator;
 import java.io.ByteArrayInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +63,47 @@ class SortKeysTest {
         assertThat(read(item("'S':'a'", "'B':'AP8j'")).rows)
                 .extracting(Row::key)
                 .containsExactly(ByteString.fromHex("612300ff23"));
+    }
+
+    @Test
+    void withATypeTheKeysAreThoseOfTheVectorsOfTheSdks() throws Exception {
+        List<String> lines = Files.readAllLines(Path.of("../integration-tests/sdk-conformance/partition-vectors.csv"));
+        assertThat(lines).hasSizeGreaterThan(40);
+        for (String line : lines.subList(1, lines.size())) {
+            String[] cells = line.split(",", -1);
+            JsonObject row = new JsonObject();
+            row.addProperty("p", ByteString.fromHex(cells[1]).toStringUtf8());
+            row.addProperty(
+                    "s",
+                    cells[2].equals("number")
+                            ? cells[3]
+                            : ByteString.fromHex(cells[3]).toStringUtf8());
+            row.addProperty("value", "x");
+            FileOptions options = Reading.options("--key-column=p", "--key-column=s", "--sort-key-type=" + cells[2]);
+            options.useSeparatorOfBucket(Separator.parse("0x" + cells[0]));
+
+            assertThat(Reading.of(new ByteArrayInputStream(row.toString().getBytes(UTF_8)), options).rows)
+                    .as(line)
+                    .extracting(Row::key)
+                    .containsExactly(ByteString.fromHex(cells[4]));
+        }
+    }
+
+    @Test
+    void aTypeServesTablesAndDynamoDbAndRefusesWhatNoHandleCouldRead() throws Exception {
+        String number = "--sort-key-type=number";
+
+        read("p,s,v\na#b,007,x\n", number).gives("a%23b#00000000000000000007=x");
+        read(item("'B':'Iw=='", "'N':'1E+3'"), number, "--hex-partition-key").gives("23#00000000000000001000=x");
+        read(item("'S':'a'", "'N':'9'"), "--sort-key-type=text").gives("a#9=x");
+        read(item("'S':'a'", "'S':'9'"), number).fails(1, "use --sort-key-type text");
+        read("p,s,v\na,-1,x\n", number).fails(2, "digits alone");
+        read("p,s,v\na,9223372036854775808,x\n", number).fails(2, "is above 9223372036854775807");
+        read("p,s,v\n,1,x\n", number).fails(2, "the partition key is empty");
+        assertThat(Reading.of("p,s,value\na,1,x\n", "--key-column=p", "--key-column=s", number).errors)
+                .singleElement()
+                .asString()
+                .contains("needs a --bucket that has a separator");
     }
 
     @Test
