@@ -96,8 +96,11 @@ final class ConformanceCluster implements AutoCloseable {
                 "tags --type set --write-mode strict")) {
             administer(cluster, "bucket create " + bucket + " --separator /");
         }
+        administer(cluster, "bucket create percents --type latest --separator %");
+        administer(cluster, "bucket create accents --type latest --separator 0xc3");
         placeholders.put(
-                "%BUCKETS", "carts,default,drafts,events,ledger,merged,messages,names,profiles,scores,tags,views");
+                "%BUCKETS",
+                "accents,carts,default,drafts,events,ledger,merged,messages,names,percents,profiles,scores,tags,views");
     }
 
     private void startNodes() throws IOException {

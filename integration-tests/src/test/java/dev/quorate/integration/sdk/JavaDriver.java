@@ -107,7 +107,7 @@ final class JavaDriver implements SdkDriver {
         }
     }
 
-    private record Step(JsonObject fields) {
+    record Step(JsonObject fields) {
         Optional<JsonElement> optional(String name) {
             return Optional.ofNullable(fields.get(name)).filter(value -> !value.isJsonNull());
         }
@@ -251,6 +251,9 @@ final class JavaDriver implements SdkDriver {
 
     private Map<String, ?> perform(Step step) {
         String client = step.text("client");
+        if (step.fields.has("partition") && !List.of("connect", "close").contains(step.text("op"))) {
+            return JavaPartitionSteps.perform(step, client(client));
+        }
         return switch (step.text("op")) {
             case "connect" -> connect(step);
             case "race" -> race(step);
