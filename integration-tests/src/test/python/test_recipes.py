@@ -107,16 +107,16 @@ class RecipesTest(unittest.TestCase):
         self.assertEqual(recipes.carts.members("alice"), ["lamp"])
 
     def test_pages_of_a_chat_repeat_no_message_while_others_are_posted(self) -> None:
-        keys = sorted(recipes.new_message_key("team") for _ in range(7))
-        at_once(14, lambda number: recipes.post(keys[number % 7], str(number % 7)))
-        recipes.post(recipes.new_message_key("team/2"), "another chat")
-        pages: list[list[str]] = []
-        before = None
-        while page := recipes.history("team", before, size=3):
-            pages.append([text for _, text in page])
-            before = page[-1][0]
-            recipes.post(recipes.new_message_key("team"), "later")
-        self.assertEqual(pages, [["6", "5", "4"], ["3", "2", "1"], ["0"]])
+        ids = sorted(recipes.new_message_id() for _ in range(7))
+        at_once(14, lambda number: recipes.post("team", ids[number % 7], str(number % 7)))
+        recipes.post("team/2", recipes.new_message_id(), "another chat")
+        pages = [recipes.history("team", size=3)]
+        while pages[-1].cursor:
+            recipes.post("team", recipes.new_message_id(), "later")
+            pages.append(recipes.history("team", pages[-1].cursor, size=3))
+        self.assertEqual([[entry.value for entry in page.entries] for page in pages], [["6", "5", "4"], ["3", "2", "1"], ["0"]])
+        recipes.forget_old_messages("team", keep=3)
+        self.assertEqual([entry["value"] for entry in recipes.history("team").to_dict()["entries"]], ["later", "later", "6"])
 
     def test_a_series_is_read_across_days_and_expires(self) -> None:
         midnight = datetime(2031, 5, 2, tzinfo=UTC)
@@ -125,7 +125,7 @@ class RecipesTest(unittest.TestCase):
         self.assertEqual(list(recipes.between("roof", hours[1], hours[4])), [(hours[number], number) for number in (1, 2, 3)])
         self.assertEqual(list(recipes.between("roof", hours[1], midnight)), [(hours[1], 1)])
         self.assertEqual(list(recipes.between("roof", midnight, midnight)), [])
-        self.assertIsNotNone(recipes.readings.read(recipes.reading_key("roof", midnight)).expires_at)
+        self.assertIsNotNone(recipes.day_of("roof", midnight).read(recipes.instant(midnight)).expires_at)
 
     def test_a_user_logs_out_of_all_own_sessions(self) -> None:
         tokens = at_once(3, lambda number: recipes.start_session("dave", f"device {number}"))
@@ -139,14 +139,14 @@ class RecipesTest(unittest.TestCase):
         cities = ["Oslo", "Bern"]
         at_once(6, lambda number: recipes.move("erin", cities[number % 2]))
         self.assertEqual(sorted(recipes.customers_in(city) for city in cities), [[], ["erin"]])
-        self.assertEqual(sum(len(list(recipes.by_city.query(f"{city}/"))) for city in cities), 1)
+        self.assertEqual(sum(recipes.by_city.partition(city).count() for city in cities), 1)
 
     def test_a_move_that_breaks_off_gives_no_wrong_answer(self) -> None:
         recipes.move("frank", "Rome")
         with mock.patch.object(type(recipes.customers), "read", side_effect=SystemExit):
             self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
         self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), (["frank"], []))
-        with mock.patch.object(type(recipes.by_city), "delete", side_effect=SystemExit):
+        with mock.patch.object(type(recipes.by_city.partition("Rome")), "delete", side_effect=SystemExit):
             self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
         self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), ([], ["frank"]))
 
@@ -166,7 +166,7 @@ class RecipesTest(unittest.TestCase):
 
     def test_a_reader_of_the_log_stops_at_a_gap(self) -> None:
         ledger = recipes.Ledger("gap")
-        recipes.logs.put(ledger.key(1), {"id": "second", "from": "alice", "to": "bob", "amount": 5})
+        ledger.log.put(1, {"id": "second", "from": "alice", "to": "bob", "amount": 5})
         self.assertEqual(ledger.catch_up(), {})
-        recipes.logs.put(ledger.key(0), {"id": "first", "from": None, "to": "alice", "amount": 5})
+        ledger.log.put(0, {"id": "first", "from": None, "to": "alice", "amount": 5})
         self.assertEqual(ledger.catch_up(), {"alice": 0, "bob": 5})
