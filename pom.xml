@@ -105,11 +105,11 @@
     <!-- Options that only save time. Most tests run much code, and each part briefly, so the optimising compiler takes more time than it saves.
          Without it, the room for code would shrink. The serial collector needs the least processor time, and with these sizes it seldom collects the whole heap. -->
     <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms768m -Xmn256m ${test.quick.start}</test.tuning>
-    <!-- The same for the nodes that a launcher starts in an integration test. These options must not hide a wrong one of the launcher. -->
-    <test.node.tuning>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.node.tuning>
-    <!-- These save a sixth of a node's start: no collections while classes load, no verification of what javac has just written, and huge pages where
-         Linux offers them. -->
-    <test.quick.start>-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.quick.start>
+    <!-- The same for the programs that a launcher starts in an integration test. These options must not hide a wrong one of the launcher. -->
+    <test.node.tuning>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=3</test.node.tuning>
+    <!-- These save a sixth of a node's start: no collections while classes load, no verification of what javac has just written, huge pages where
+         Linux offers them, and no events of Netty for the flight recorder. -->
+    <test.quick.start>-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false</test.quick.start>
     <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full", and integration tests only if they are tagged "quick". -->
     <test.tags>!full</test.tags>
     <it.tags>quick</it.tags>

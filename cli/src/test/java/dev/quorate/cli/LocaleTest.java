@@ -24,6 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @StartsProcesses
 class LocaleTest {
+    /** As in the root {@code pom.xml}, these only save time. */
+    private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m"
+            + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
     @TempDir
     Path folder;
 
@@ -45,8 +49,8 @@ class LocaleTest {
     private Ended kvctl(String locale, String arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Path err = folder.resolve("err");
-        ProcessBuilder builder = new ProcessBuilder(
-                "sh", "-c", "exec \"$JAVA\" -XX:TieredStopAtLevel=1 dev.quorate.cli.Kvctl " + arguments);
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-c", "exec \"$JAVA\" " + QUICK_START + " dev.quorate.cli.Kvctl " + arguments);
         builder.environment()
                 .putAll(Map.of(
                         "JAVA",

@@ -29,8 +29,17 @@ final class ReadmeIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
 
     /** The jars exist, so the launcher need not build them, and it starts no job for class archives. */
-    private static final Map<String, String> ENVIRONMENT =
-            Map.of("KVCTL_BUILD", "never", "KVNODE_BUILD", "never", "KVNODE_HEAP", "192m", "KVCTL_TIMEOUT", "30s");
+    private static final Map<String, String> ENVIRONMENT = Map.of(
+            "KVCTL_BUILD",
+            "never",
+            "KVNODE_BUILD",
+            "never",
+            "KVNODE_HEAP",
+            "192m",
+            "KVCTL_TIMEOUT",
+            "30s",
+            "KVCTL_OPTS",
+            Programs.LAUNCHER_OPTIONS);
 
     private static final int BLOCKS_UNTIL_THE_RESTART = 3;
 

@@ -44,6 +44,8 @@ final class PackageIT {
         Map<String, String> environment = Map.of(
                 "KVCTL_BUILD",
                 "never",
+                "KVCTL_OPTS",
+                Programs.LAUNCHER_OPTIONS,
                 "KVNODE_HEAP",
                 "192m",
                 "KVCTL_TIMEOUT",

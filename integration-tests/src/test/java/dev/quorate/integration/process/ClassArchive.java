@@ -2,6 +2,7 @@ package dev.quorate.integration.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.sdk.ToolCache;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,25 +33,52 @@ public final class ClassArchive {
     /** Says what the archive was made from. The JVM refuses it for other jars. */
     private static final Path ORIGIN = ARCHIVE.resolveSibling("nodes.origin");
 
+    private static final Path CLASSES = ARCHIVE.resolveSibling("nodes.classes");
+
     private static List<String> flags;
 
     private ClassArchive() {}
 
+    /** For a node with this class path, which may be that of a {@link FormerRelease}. */
+    static List<String> flagsFor(String classPath) {
+        try {
+            List<String> ofThisRelease = ofThisRelease();
+            return ofThisRelease.isEmpty() || classPath.equals(Programs.THIS_RELEASE)
+                    ? ofThisRelease
+                    : ofFormerRelease(classPath);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
+    }
+
     /** Makes the archive unless another JVM of the build has. Empty if the class path has folders, which no archive can hold. */
-    static synchronized List<String> flags() {
+    private static synchronized List<String> ofThisRelease() throws IOException, InterruptedException {
         if (flags == null) {
-            boolean onlyJars = Arrays.stream(Programs.THIS_RELEASE.split(File.pathSeparator))
-                    .allMatch(entry -> entry.endsWith(".jar"));
-            try {
-                flags = onlyJars && prepare() ? List.of("-XX:SharedArchiveFile=" + ARCHIVE) : List.of();
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException(interrupted);
-            }
+            boolean onlyJars = leadingJars(Programs.THIS_RELEASE).equals(Programs.THIS_RELEASE);
+            flags = onlyJars && prepare() ? List.of("-XX:SharedArchiveFile=" + ARCHIVE) : List.of();
         }
         return flags;
+    }
+
+    /** A former release loads nearly the same classes, so it needs no recording. Its jars never change, so its archive serves later builds too. */
+    private static List<String> ofFormerRelease(String classPath) throws IOException, InterruptedException {
+        String jars = leadingJars(classPath);
+        Path archive = ToolCache.folderOf(
+                        "class-archive",
+                        List.of(origin(jars)),
+                        folder -> dump(jars, folder.resolve("nodes.jsa"), folder))
+                .resolve("nodes.jsa");
+        return Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive) : List.of();
+    }
+
+    /** The JVM accepts an archive that was made from the beginning of its class path. */
+    private static String leadingJars(String classPath) {
+        return Arrays.stream(classPath.split(File.pathSeparator))
+                .takeWhile(entry -> entry.endsWith(".jar"))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Makes the archives of {@code ./kvctl} and {@code ./kvnode} if they are missing. Tests forbid the launchers to build, and so to make them. */
@@ -68,7 +96,7 @@ public final class ClassArchive {
                 ARCHIVE.resolveSibling("nodes.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Closing the file releases it.
             lock.lock();
-            String origin = origin();
+            String origin = origin(Programs.THIS_RELEASE);
             if (Files.exists(ARCHIVE)
                     && Files.exists(ORIGIN)
                     && Files.readString(ORIGIN).equals(origin)) {
@@ -83,8 +111,8 @@ public final class ClassArchive {
         }
     }
 
-    private static String origin() {
-        return Arrays.stream(Programs.THIS_RELEASE.split(File.pathSeparator))
+    private static String origin(String jars) {
+        return Arrays.stream(jars.split(File.pathSeparator))
                 .map(File::new)
                 .map(jar -> jar + " " + jar.length() + " " + jar.lastModified())
                 .collect(
@@ -98,10 +126,8 @@ public final class ClassArchive {
             for (String main : RECORDINGS) {
                 classes.addAll(loadedBy(main, Files.createDirectory(work.resolve(main))));
             }
-            Path list = Files.write(ARCHIVE.resolveSibling("nodes.classes"), classes);
-            List<String> options =
-                    List.of("-Xshare:dump", "-XX:SharedClassListFile=" + list, "-XX:SharedArchiveFile=" + ARCHIVE);
-            return succeeds(Programs.server(Programs.THIS_RELEASE, Programs.KVNODE, options), work);
+            Files.write(CLASSES, classes);
+            return dump(Programs.THIS_RELEASE, ARCHIVE, work);
         } finally {
             try (Stream<Path> files = Files.walk(work)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -109,6 +135,12 @@ public final class ClassArchive {
                 }
             }
         }
+    }
+
+    private static boolean dump(String jars, Path archive, Path work) throws IOException, InterruptedException {
+        List<String> options =
+                List.of("-Xshare:dump", "-XX:SharedClassListFile=" + CLASSES, "-XX:SharedArchiveFile=" + archive);
+        return succeeds(Programs.server(jars, Programs.KVNODE, options), work);
     }
 
     /** The lines of the program's class list; none if it fails. */

@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,16 @@ public enum FormerRelease {
 
     /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
     public synchronized String classPath() throws IOException, InterruptedException {
+        // A class archive holds only the jars that come before any folder.
+        String classPath = Arrays.stream(built().split(File.pathSeparator))
+                .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
+                .collect(Collectors.joining(File.pathSeparator));
+        // Both archives are made now, and not while a cluster under load waits for its next node.
+        ClassArchive.flagsFor(classPath);
+        return classPath;
+    }
+
+    private String built() throws IOException, InterruptedException {
         Path folder = REPOSITORY
                 .resolve(System.getProperty("former.cache", "target/former-release"))
                 .resolve(commit());

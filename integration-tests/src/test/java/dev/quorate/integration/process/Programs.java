@@ -35,6 +35,18 @@ public final class Programs {
             .filter(option -> !option.isEmpty())
             .toList();
 
+    /** For a JVM that a script starts and that ends within seconds. */
+    public static final String BRIEF_JVM =
+            "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData " + String.join(" ", QUICK_START);
+
+    /** For {@code KVCTL_OPTS}: the options that the build has chosen for launchers, none of which could hide a wrong one of theirs. */
+    public static final String LAUNCHER_OPTIONS = System.getenv().getOrDefault("KVNODE_OPTS", "");
+
+    /** A node of a test spends a third of its start on compiling. With less inlining that is cheaper, so methods can leave the interpreter sooner. */
+    private static final List<String> BRIEF_NODE = QUICK_START.isEmpty()
+            ? List.of()
+            : List.of("-XX:C1MaxInlineSize=10", "-XX:C1MaxInlineLevel=3", "-XX:CompileThresholdScaling=0.4");
+
     private Programs() {}
 
     /** Exit code and output of a program. */
@@ -53,8 +65,15 @@ public final class Programs {
         return kvnodeOf(THIS_RELEASE, arguments);
     }
 
+    /** For a node with the default sizes of its tables and queues. */
+    public static List<String> largeKvnode() {
+        List<String> flags = new ArrayList<>(List.of("-Xmx512m", "-XX:MaxDirectMemorySize=288m"));
+        flags.addAll(ClassArchive.flagsFor(THIS_RELEASE));
+        return server(THIS_RELEASE, KVNODE, flags);
+    }
+
     public static List<String> kvnodeOf(String classPath, String... arguments) {
-        return server(classPath, KVNODE, classPath.equals(THIS_RELEASE) ? ClassArchive.flags() : List.of(), arguments);
+        return server(classPath, KVNODE, ClassArchive.flagsFor(classPath), arguments);
     }
 
     public static List<String> server(String classPath, String main, List<String> moreFlags, String... arguments) {
@@ -63,6 +82,7 @@ public final class Programs {
                 "-XX:MaxDirectMemorySize=160m",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+        flags.addAll(BRIEF_NODE);
         flags.addAll(moreFlags);
         return java(classPath, main, "ch.qos.logback.classic.spi.LogbackServiceProvider", flags, arguments);
     }
@@ -72,7 +92,7 @@ public final class Programs {
                 THIS_RELEASE,
                 KVCTL,
                 "org.slf4j.nop.NOPServiceProvider",
-                Stream.concat(Stream.of("-Xmx128m"), ClassArchive.flags().stream())
+                Stream.concat(Stream.of("-Xmx128m"), ClassArchive.flagsFor(THIS_RELEASE).stream())
                         .toList());
     }
 
