@@ -24,9 +24,13 @@ record DevFolder(Path path) implements AutoCloseable {
 
     /** @param nodeVariables assignments for the shell that starts each node */
     static DevFolder create(Path path, String... nodeVariables) throws IOException {
+        return create(path, Programs.kvnode(), nodeVariables);
+    }
+
+    static DevFolder create(Path path, List<String> kvnode, String... nodeVariables) throws IOException {
         Path bin = Files.createDirectories(path.resolve("bin"));
         String exports = "export LC_ALL=C.UTF-8 " + line(List.of(nodeVariables));
-        program(bin.resolve("kvnode"), exports + "\nexec " + line(Programs.kvnode()) + " \"$@\"");
+        program(bin.resolve("kvnode"), exports + "\nexec " + line(kvnode) + " \"$@\"");
         return new DevFolder(path);
     }
 

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.integration.sdk.Sdk;
+import dev.quorate.integration.sdk.TypeScriptBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +61,9 @@ final class DevRunPageIT {
 
     @Test
     void pytest() throws Exception {
-        install(Sdk.PYTHON, "python3 -m venv venv; venv/bin/pip install --no-compile \"$QUORATE/sdk-python\" pytest");
-
+        // PythonSdkIT installs the SDK as its page says.
+        Path python = PythonEnvironment.withSdk(shop, "pytest");
+        program("pytest", "exec " + line(List.of(python.toString(), "-m", "pytest")) + " \"$@\"");
         assertThat(runSection("pytest")).contains("2 passed");
     }
 
@@ -78,26 +81,25 @@ final class DevRunPageIT {
                 "mvn",
                 line(List.of(jdk + "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", classPath, "-d", "."))
                         + " Junit.java src/test/java/*.java && "
-                        + line(List.of(jdk + "java", "-XX:TieredStopAtLevel=1", "-cp", classPath, "Junit")));
+                        + line(List.of(jdk + "java")) + " " + Programs.BRIEF_JVM + " "
+                        + line(List.of("-cp", classPath, "Junit")));
 
         assertThat(runSection("JUnit")).contains("1 passed");
     }
 
     @Test
     void go() throws Exception {
-        install(Sdk.GO, Sdk.GO.recipe().commands().replace("go run cart.go", "rm cart.go"));
+        String commands = Sdk.GO.recipe().commands().replace("go run cart.go", "rm cart.go");
+        assumeTrue(Sdk.GO.install(work, "", commands) != null, "Go or its registry is missing");
 
         assertThat(runSection("Go")).containsPattern("ok\\s+shop");
     }
 
     @Test
     void node() throws Exception {
-        // TypeScriptSdkIT installs it as its page says, which checks its types twice.
-        install(Sdk.TYPESCRIPT, """
-                mkdir node_modules; ln -s "$QUORATE/sdk-typescript" node_modules/quorate; cd "$QUORATE/sdk-typescript"
-                npm ci --ignore-scripts --prefer-offline; node_modules/.bin/tsc --noCheck --declaration false --declarationMap false
-                """);
-
+        // TypeScriptSdkIT installs the SDK as its page says.
+        Path modules = Files.createDirectory(shop.resolve("node_modules"));
+        Files.createSymbolicLink(modules.resolve("quorate"), TypeScriptBuild.ofToday());
         assertThat(runSection("Node.js")).contains("pass 1");
     }
 
@@ -129,10 +131,6 @@ final class DevRunPageIT {
         Matcher pid = Pattern.compile("\"pid\":(\\d+)").matcher(Files.readString(shop.resolve("cluster.json")));
         assertThat(pid.find()).isTrue();
         return Long.parseLong(pid.group(1));
-    }
-
-    private void install(Sdk sdk, String commands) throws IOException, InterruptedException {
-        assumeTrue(sdk.install(work, "", commands) != null, "the language or its registry is missing");
     }
 
     /** Saves the test of this section of the page, runs the command below it, and returns the output. */

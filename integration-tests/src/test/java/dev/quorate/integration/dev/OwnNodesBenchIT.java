@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,18 +33,14 @@ final class OwnNodesBenchIT {
     private static final String REPOSITORY = System.getProperty("repository");
 
     private static final Pattern REASON = Pattern.compile("([^{ ]+)=\\d+");
+    private static final Pattern UNWRITTEN_KEYS = Pattern.compile("not all keys could be written: (\\{.+})");
 
     /** No process here runs long enough to gain from the optimising compiler. */
     private static final String QUICK_COMPILER =
-            "-XX:TieredStopAtLevel=1 " + System.getProperty("test.quick.start", "");
+            "-XX:TieredStopAtLevel=1 " + Programs.LAUNCHER_OPTIONS + " " + System.getProperty("test.quick.start", "");
 
     @TempDir
     private Path folder;
-
-    @BeforeAll
-    static void makeClassArchives() throws Exception {
-        ClassArchive.makeThoseOfTheLaunchers();
-    }
 
     @Test
     void aLoadIsScannedAndReadAfterARestart() throws Exception {
@@ -68,8 +66,9 @@ final class OwnNodesBenchIT {
     /** A node with TLS and two loops stops and starts under the load of the Java SDK. */
     @Test
     void aRestartFailsRequestsOnlyByOverload() throws Exception {
-        String report = bench(
-                "restart --key-count=500 --warm-up=100ms --rate=100 --quiet=1s --restarts=1 --timeout=30s"
+        String report = launch(
+                "kvctl",
+                "bench restart --key-count=500 --warm-up=100ms --rate=100 --quiet=1s --restarts=1 --timeout=30s"
                         + " --variant=cold:QUORATE_WARM_UP=0s --timeline=seconds.csv -o json",
                 Map.of("QUORATE_HANDOFF_SETTLE", "0s", "QUORATE_HANDOFF_JITTER", "0s"));
 
@@ -85,9 +84,7 @@ final class OwnNodesBenchIT {
     /** The other rows differ from these only in size, and each costs two starts of a node. */
     @Test
     void scaleMeasuresSiblingsClientsAndBuckets() throws Exception {
-        String report = bench(
-                "scale --rows 4,5,8 --keys 1000 --duration 100ms --warm-up 1ms --timeout 30s",
-                Map.of("QUORATE_LOOPS", ""));
+        String report = bench("scale --rows 4,5,8 --keys 1000 --duration 100ms --warm-up 1ms --timeout 30s");
 
         assertThat(report.lines().filter(line -> line.contains(" keys, "))).hasSize(3);
         assertThat(report).contains("Nodes: level " + Feature.LATEST_LEVEL + ", TLS and a token, 2 event loops.");
@@ -163,35 +160,46 @@ final class OwnNodesBenchIT {
     private static void assertFailedOnlyByStarvation(String row) {
         String failed = row.substring(row.lastIndexOf('|', row.length() - 2));
         assertThat(failed).as(row).matches("\\|(0|\\{.+})\\|");
-        assertThat(REASON.matcher(failed).results().map(reason -> reason.group(1)))
-                .as(row)
-                .allMatch(Starvation::explainsReason);
+        assertThat(reasonsIn(failed)).as(row).allMatch(Starvation::explainsReason);
     }
 
     private static boolean succeeds(String script) throws Exception {
         return Programs.run(List.of("sh", "-c", script), Map.of()).exitCode() == 0;
     }
 
+    /** In this JVM, whose code is compiled already. The tests of a restart and of the comparison go through the launchers. */
     private String bench(String arguments) throws Exception {
-        return bench(arguments, Map.of());
+        DevFolder project = DevFolder.create(folder, Programs.largeKvnode());
+        return outputOf(() -> project.kvctl("bench " + arguments));
     }
 
-    private String bench(String arguments, Map<String, String> variables) throws Exception {
-        return run("kvctl", "bench " + arguments, variables);
+    /** A benchmark gives up before it measures if a write of its keys times out, which a starved node may cause. */
+    private static String outputOf(Callable<Ended> benchmark) throws Exception {
+        while (true) {
+            Ended ended = benchmark.call();
+            Matcher unwritten = UNWRITTEN_KEYS.matcher(ended.err());
+            if (!unwritten.find() || !reasonsIn(unwritten.group(1)).allMatch(Starvation::explainsReason)) {
+                assertThat(ended.exitCode()).as("%s", ended).isZero();
+                return ended.out();
+            }
+        }
+    }
+
+    private static Stream<String> reasonsIn(String counts) {
+        return REASON.matcher(counts).results().map(reason -> reason.group(1));
     }
 
     private String compare(String arguments) throws Exception {
-        return run("benchmarks/compare", arguments, Map.of());
+        return launch("benchmarks/compare", arguments, Map.of());
     }
 
-    private String run(String program, String arguments, Map<String, String> variables) throws Exception {
+    private String launch(String program, String arguments, Map<String, String> variables) throws Exception {
+        ClassArchive.makeThoseOfTheLaunchers();
         List<String> command = new ArrayList<>(List.of(REPOSITORY + "/" + program));
         command.addAll(List.of(arguments.split(" ")));
         Map<String, String> environment = new HashMap<>(variables);
         environment.putAll(Map.of("KVCTL_BUILD", "never", "KVCTL_OPTS", QUICK_COMPILER, "KVNODE_OPTS", QUICK_COMPILER));
-        Ended ended = Programs.run(command, environment, folder, Duration.ofMinutes(10));
-        assertThat(ended.exitCode()).as("%s", ended).isZero();
-        return ended.out();
+        return outputOf(() -> Programs.run(command, environment, folder, Duration.ofMinutes(10)));
     }
 
     private static List<JsonObject> objects(JsonObject json, String name) {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Compiles the SDK for TypeScript with its tests and its driver, once for each state of their sources. {@link TypeScriptSdkIT} checks the types. */
-final class TypeScriptBuild {
+public final class TypeScriptBuild {
     private TypeScriptBuild() {}
 
     /** The SDK of the working tree, with {@code dist} and {@code node_modules}. */
-    static Path ofToday() throws IOException, InterruptedException {
+    public static Path ofToday() throws IOException, InterruptedException {
         return of(Sdk.TYPESCRIPT.sources());
     }
 
