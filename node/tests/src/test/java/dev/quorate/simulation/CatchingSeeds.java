@@ -35,14 +35,19 @@ public final class CatchingSeeds {
 
     /** Fails the test if no seed catches the mistake. */
     public long find(String mistake, LongPredicate catches) {
+        return find(mistake, MOST_SEEDS, catches);
+    }
+
+    /** The same for runs that are cheaper than a simulation. */
+    public long find(String mistake, int mostSeeds, LongPredicate catches) {
         SortedMap<String, Long> recorded = read();
         long last = recorded.getOrDefault(mistake, 1L);
         long found = catches.test(last)
                 ? last
-                : LongStream.rangeClosed(1, MOST_SEEDS)
+                : LongStream.rangeClosed(1, mostSeeds)
                         .filter(seed -> seed != last && catches.test(seed))
                         .findFirst()
-                        .orElseThrow(() -> new AssertionError(mistake + " was not caught in " + MOST_SEEDS + " seeds"));
+                        .orElseThrow(() -> new AssertionError(mistake + " was not caught in " + mostSeeds + " seeds"));
         System.out.println(mistake + ": caught at seed " + found);
         if (renews) {
             recorded.put(mistake, found);

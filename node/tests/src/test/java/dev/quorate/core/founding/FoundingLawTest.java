@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.simulation.CatchingSeeds;
 import java.util.Map;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** However often and wherever {@code cluster init} is run, there is one cluster (rules.md F1 to F4). */
@@ -101,11 +101,11 @@ class FoundingLawTest {
     }
 
     private static void isCaught(String mistake) {
-        assertThat(Planted.with(
+        CatchingSeeds.of(FoundingLawTest.class)
+                .find(
                         mistake,
-                        () -> LongStream.rangeClosed(1, 200_000)
-                                .anyMatch(seed -> afterFaults(seed).everServed.size() > 1)))
-                .as("a seed finds the mistake")
-                .isTrue();
+                        200_000,
+                        seed -> Planted.with(
+                                mistake, () -> afterFaults(seed).everServed.size() > 1));
     }
 }

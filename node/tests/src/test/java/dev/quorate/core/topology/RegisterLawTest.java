@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.simulation.CatchingSeeds;
 import dev.quorate.simulation.world.SimMessage;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -34,11 +35,7 @@ class RegisterLawTest {
     @Test
     @WithMistakes
     void aVoterThatDoesNotAbstainAfterLosingItsDiskForks() {
-        assertThat(Planted.with(
-                        "FORGETFUL_VOTERS_DO_NOT_ABSTAIN",
-                        () -> LongStream.rangeClosed(1, 200).anyMatch(seed -> losesDisks(seed) != null)))
-                .as("a seed finds the mistake")
-                .isTrue();
+        isCaughtWithin(200, "FORGETFUL_VOTERS_DO_NOT_ABSTAIN", RegisterLawTest::losesDisks);
     }
 
     private static @Nullable String losesDisks(long seed) {
@@ -108,17 +105,16 @@ class RegisterLawTest {
     }
 
     private static void breaksWithin(int seeds, String mistake) {
-        for (long seed : LongStream.rangeClosed(1, seeds).toArray()) {
-            String violation = Planted.with(mistake, () -> {
-                RegisterWorld world = new RegisterWorld(seed);
-                world.run(STEPS);
-                world.settle();
-                return world.violation();
-            });
-            if (violation != null) {
-                return;
-            }
-        }
-        throw new AssertionError("no seed up to " + seeds + " finds the mistake");
+        isCaughtWithin(seeds, mistake, seed -> {
+            RegisterWorld world = new RegisterWorld(seed);
+            world.run(STEPS);
+            world.settle();
+            return world.violation();
+        });
+    }
+
+    private static void isCaughtWithin(int seeds, String mistake, LongFunction<@Nullable String> violation) {
+        CatchingSeeds.of(RegisterLawTest.class)
+                .find(mistake, seeds, seed -> Planted.with(mistake, () -> violation.apply(seed) != null));
     }
 }
