@@ -2,8 +2,8 @@
 // key's history with Porcupine.
 //
 // It shares no code with the nodes or the SDKs. A test drives it with one line of JSON for each step, and gets one line back.
-// The step {"endpoints": [...]} names the nodes or gateways to use, {"rate": 100} changes the pace, and {"check": true} ends the clients
-// and checks their history.
+// The step {"endpoints": [...]} names the nodes or gateways to use, {"rate": 100} changes the pace, {"reuseAfterSeconds": 600} has the
+// clients return to the keys that they left so long ago, and {"check": true} ends the clients and checks their history.
 package main
 
 import (
@@ -18,11 +18,14 @@ type step struct {
 	Endpoints []string `json:"endpoints"`
 	Rate      int      `json:"rate"`
 	Check     bool     `json:"check"`
+
+	ReuseAfterSeconds int `json:"reuseAfterSeconds"`
 }
 
 type progress struct {
 	Answered int64 `json:"answered"`
 	Unknown  int64 `json:"unknown"`
+	ToReuse  int   `json:"toReuse"`
 	verdict
 }
 
@@ -35,7 +38,6 @@ func main() {
 	flag.StringVar(&load.prefix, "prefix", "key-", "begins all keys, which must not exist yet")
 	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
 	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
-	flag.DurationVar(&load.rest, "rest", 18*time.Minute, "after this time, by which its tombstone may be collected, a key is used once more")
 	flag.Parse()
 
 	var cluster store = newGateways()
@@ -57,10 +59,12 @@ func main() {
 			found = check(load.stop(cluster))
 		} else if next.Rate > 0 {
 			load.pace.Reset(timePerKey(next.Rate))
+		} else if next.ReuseAfterSeconds > 0 {
+			load.reuseKeysLeftBefore(time.Now().Add(-time.Duration(next.ReuseAfterSeconds) * time.Second))
 		} else if err := cluster.use(next.Endpoints); err != nil {
 			log.Fatal(err)
 		}
-		if err := answers.Encode(progress{load.answered.Load(), load.unknown.Load(), found}); err != nil {
+		if err := answers.Encode(progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), found}); err != nil {
 			log.Fatal(err)
 		}
 	}

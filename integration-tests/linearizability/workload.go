@@ -37,7 +37,6 @@ type workload struct {
 	prefix string
 	seed   uint64
 	rate   int
-	rest   time.Duration
 
 	answered, unknown atomic.Int64
 	begin             time.Time
@@ -47,6 +46,8 @@ type workload struct {
 
 	mutex        sync.Mutex
 	all, resting []*history
+	// So many of the first resting keys are used once more.
+	toReuse int
 }
 
 // timePerKey applies the rate to whole keys, so that the operations on one key always overlap.
@@ -87,10 +88,26 @@ func (w *workload) stop(nodes store) []*history {
 	return w.all
 }
 
+// reuseKeysLeftBefore is called when the tombstones of such keys may have been collected.
+func (w *workload) reuseKeysLeftBefore(moment time.Time) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	for w.toReuse < len(w.resting) && w.resting[w.toReuse].lastUse.Before(moment) {
+		w.toReuse++
+	}
+}
+
+func (w *workload) keysToReuse() int {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	return w.toReuse
+}
+
 func (w *workload) nextKey() *history {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if len(w.resting) > 0 && time.Since(w.resting[0].lastUse) > w.rest {
+	if w.toReuse > 0 {
+		w.toReuse--
 		key := w.resting[0]
 		w.resting, key.reused = w.resting[1:], true
 		return key

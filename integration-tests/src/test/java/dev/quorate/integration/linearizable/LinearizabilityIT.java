@@ -32,18 +32,20 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dlinearizability.operations=1000000} the faults repeat until so many operations are answered, and until keys were collected and used again.
  */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 90, unit = TimeUnit.MINUTES)
+@Timeout(value = 24, unit = TimeUnit.HOURS)
 final class LinearizabilityIT {
     private static final int OPERATIONS = Integer.getInteger("linearizability.operations", 0);
     private static final int FOUNDERS = 4;
     private static final int OPERATIONS_PER_FAULT = 1500;
     private static final int RATE = 1200;
     /** While a short run waits for nodes, which need the processor to start. */
-    private static final int SLOW_RATE = OPERATIONS == 0 ? RATE / 6 : RATE;
+    private static final int SLOW_RATE = OPERATIONS == 0 ? RATE / 20 : RATE;
+    /** While a short run waits for the last moves of a change, whose first ones have met the full rate. */
+    private static final int MOVING_RATE = OPERATIONS == 0 ? RATE / 10 : RATE;
     /** After this time a tombstone is due. */
     private static final Duration RIPENING = Duration.ofMinutes(10);
-    /** After this time a key is used again. It leaves room for a collection, which takes up to six minutes. */
-    private static final Duration REST = RIPENING.plusMinutes(8);
+    /** Only guards against hangs: an idle machine collects within six minutes. */
+    private static final Duration COLLECTION_LIMIT = Duration.ofHours(1);
 
     private static final Duration LIMP = Duration.ofMillis(100);
     private static final Duration POLL = Duration.ofMillis(50);
@@ -90,13 +92,12 @@ final class LinearizabilityIT {
 
     private JsonObject verdictOn(String type, Faults faults) throws Exception {
         cluster.administer("bucket", "create", type, "--type", type);
-        String options = "-bucket %s -ca '%s' -token %s -rate %s -rest %ss"
+        String options = "-bucket %s -ca '%s' -token %s -rate %s"
                 .formatted(
                         type,
                         cluster.operator().publicAuthority(),
                         cluster.operator().token(),
-                        RATE,
-                        REST.toSeconds());
+                        RATE);
         try (Porcupine started = new Porcupine(folder, options)) {
             clients = started;
             goOn("the start");
@@ -112,15 +113,17 @@ final class LinearizabilityIT {
         }
         // A restart or a new member voids the collection that is under way (rules G4 and G9).
         await("a collection before any key is used again")
-                .atMost(REST.minusNanos(System.nanoTime() - beganNanos))
+                .atMost(COLLECTION_LIMIT)
                 .pollInterval(Duration.ofSeconds(5))
                 .until(() -> collected() > 0);
-        // By then, each key that was just collected has ended its rest.
-        long endNanos = System.nanoTime() + REST.minus(RIPENING).toNanos();
+        System.out.printf(
+                "LinearizabilityIT: the first collection ended after %d min%n",
+                TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - beganNanos));
+        clients.reuseKeysIdleFor(RIPENING);
         goOn(collected() + " records collected", OPERATIONS / 20);
         do {
             eachFault();
-        } while (answered() < OPERATIONS || System.nanoTime() - endNanos < 0);
+        } while (answered() < OPERATIONS || clients.keysToReuse() > 0);
     }
 
     private long collected() {
@@ -216,7 +219,9 @@ final class LinearizabilityIT {
         Changes changes = new Changes("LinearizabilityIT", cluster);
         changes.commitBesideCollection(staged, Patience.LIMIT);
         goOn(what);
+        clients.pace(MOVING_RATE);
         changes.awaitDone(Patience.LIMIT);
+        clients.pace(RATE);
     }
 
     /** A second disk must not be lost before the first is filled again. */

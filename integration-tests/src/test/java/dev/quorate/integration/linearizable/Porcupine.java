@@ -11,6 +11,7 @@ import dev.quorate.integration.sdk.DriverProcess;
 import dev.quorate.integration.sdk.Sdk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -53,6 +54,18 @@ public final class Porcupine implements AutoCloseable {
         JsonObject step = new JsonObject();
         step.addProperty("rate", rate);
         clients.perform(step);
+    }
+
+    /** The clients use each key once more that they have left at least so long ago, before any new one. */
+    void reuseKeysIdleFor(Duration idle) throws IOException {
+        JsonObject step = new JsonObject();
+        step.addProperty("reuseAfterSeconds", idle.toSeconds());
+        clients.perform(step);
+    }
+
+    /** How many of those keys are left. */
+    int keysToReuse() throws IOException {
+        return clients.perform(new JsonObject()).get("toReuse").getAsInt();
     }
 
     /** Ends the clients, and prints the counts after this label. */

@@ -45,6 +45,11 @@ final class SteadyDeletes implements AutoCloseable {
         return deleted.get();
     }
 
+    /** Each of these keys may have kept its value. */
+    int failed() {
+        return operations.failures().size();
+    }
+
     /** The failures that a busy machine does not explain. */
     List<Throwable> unexplainedFailures() {
         return operations.failures().stream()
