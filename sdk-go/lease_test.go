@@ -82,9 +82,12 @@ func TestALeaseEndsWhenItCannotBeRenewed(t *testing.T) {
 func TestALeaseIsRenewedInTheBackground(t *testing.T) {
 	t.Parallel()
 	n, client := startTyped(t)
-	lease, err := client.Bucket("names").Lease(t.Context(), "key", 9*time.Second)
+	var passed atomic.Int64
+	client.leaseClock = func() moment { return moment{monotonic: time.Duration(passed.Load())} }
+	lease, err := client.Bucket("names").Lease(t.Context(), "key", time.Hour)
 	noError(t, err)
 	<-n.puts
+	passed.Store(int64(time.Hour / 3))
 	select {
 	case renewal := <-n.puts:
 		expectEqual(t, renewal.GetOptions().GetIfCurrent(), true)

@@ -102,11 +102,6 @@ class ClientTest(NodeTestCase):
         await self.bucket.update("key", lambda number: number + 1)
         self.assertEqual([put.value for put in self.node.writes], [b"1", b"2"])
 
-    async def test_a_failing_function_does_not_hide_an_earlier_unknown_outcome(self) -> None:
-        self.node.before_answer = lambda outcome: outcome.HasField("put") and outcome.error.CopyFrom(refusal("QUORUM_NOT_MET"))
-        with self.assertRaisesRegex(quorate.QuorateError, "may have been applied"):
-            await self.bucket.update("key", mock.Mock(side_effect=[1, 1, ValueError()]))
-
     async def test_a_silent_address_of_a_name_does_not_hide_the_others(self) -> None:
         loop = asyncio.get_running_loop()
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]

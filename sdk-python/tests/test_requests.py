@@ -1,6 +1,11 @@
 """What the options and the earlier answers of a key put into its requests. All times here are virtual."""
 
+from unittest import mock
+
 from virtual_cluster import VirtualTestCase
+
+import quorate
+from quorate import _messages as pb
 
 
 class RequestTest(VirtualTestCase):
@@ -28,6 +33,14 @@ class RequestTest(VirtualTestCase):
     async def test_an_empty_context_of_a_linearizable_key_is_a_condition(self) -> None:
         await self.names.put("key", "v", context=b"")
         self.assertTrue(self.a.requests[0].options.if_absent)
+
+    async def test_an_update_reports_an_unknown_outcome_and_does_not_run_its_function_again(self) -> None:
+        for node in self.nodes:
+            node.refuse = lambda request: "QUORUM_NOT_MET" if isinstance(request, pb.PutRequest) else None
+        function = mock.Mock(return_value="one")
+        with self.assertRaisesRegex(quorate.QuorateError, "may have been applied"):
+            await self.client.bucket("default", quorate.json_codec(quorate.latest)).update("key", function)
+        self.assertEqual(function.call_count, 1)
 
 
 class CreationTest(VirtualTestCase):

@@ -124,7 +124,10 @@ class TypesTest(NodeTestCase):
     def test_a_blocking_client_renews_in_the_background(self) -> None:
         heard: queue.SimpleQueue[quorate.CallEvent] = queue.SimpleQueue()
         client = self.enterContext(quorate.Client(self.node.address, timeout=PATIENCE_SECONDS, listener=heard.put))
-        with client.bucket("names").lease("key", 9):
+        clock = self.enterContext(mock.patch("quorate._moment.time"))
+        clock.monotonic.return_value = clock.time.return_value = 0
+        with client.bucket("names").lease("key", HOUR):
+            clock.monotonic.return_value = HOUR / 3
             self.assertEqual([heard.get(timeout=PATIENCE_SECONDS).operation for _ in range(3)], ["get", "put", "put"])
 
     async def test_a_wider_ring_adds_owners_but_a_linearizable_key_stays_at_its_first(self) -> None:

@@ -59,7 +59,7 @@ void test('a larger object works with a warning, unless one of its names may mea
   ]) {
     await assert.rejects(bucket.put('key', 1, { [name]: 1 }), TypeError, name);
   }
-  const job = { user: 'alice', times: 2, to: 'bob', timeout: 5000 };
+  const job = { user: 'alice', times: 2, to: 'bob', timeout: 600_000 };
   await bucket.put('key', 1, job);
   assert.deepEqual([writes.length, warn.mock.callCount()], [1, 3]);
 });

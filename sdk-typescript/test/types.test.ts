@@ -150,9 +150,11 @@ void test('a lease ends when it cannot be renewed', { timeout: 120_000 }, async 
 
 void test('a lease is renewed in the background', async (context) => {
   const { node, names } = await upgraded(context);
-  const { signal } = await names.lease('key', 9000);
+  const { signal } = await names.lease('key', HOUR);
+  const now = Date.now.bind(Date);
+  context.mock.method(Date, 'now', () => now() + HOUR / 3);
   await once(node, 'batch', { signal });
-  assert.equal(node.writes[1]?.options.expireAfter?.seconds, 10);
+  assert.equal(node.writes[1]?.options.expireAfter?.seconds, 3601);
 });
 
 void test('a call that is aborted as the lease is granted gives it back', async (context) => {
