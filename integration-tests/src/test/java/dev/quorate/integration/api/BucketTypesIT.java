@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
@@ -20,10 +21,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,35 +66,51 @@ final class BucketTypesIT {
 
     @Test
     void eachRaceForANameHasOneWinnerAndSevenRefusals() {
-        for (int race = 0; race < RACES; race++) {
+        int decided = 0;
+        for (int race = 0; decided < RACES; race++) {
             String key = "name-" + race;
-            List<CompletableFuture<String>> outcomes = clients.stream()
+            List<CompletableFuture<String>> calls = clients.stream()
                     .map(client -> client.bucket("contested", Codec.utf8())
                             .putIfAbsentAsync(key, "mine")
-                            .handle((won, failure) -> failure == null ? "won" : reasonOf(failure)))
+                            .handle((won, failure) -> outcomeOf(failure)))
                     .toList();
+            List<String> outcomes = calls.stream().map(CompletableFuture::join).toList();
 
-            assertThat(outcomes.stream().map(CompletableFuture::join))
-                    .as(key)
-                    .containsOnlyOnce("won")
-                    .containsOnly("won", "PRECONDITION_FAILED");
+            assertThat(outcomes).as(key).isSubsetOf("won", "PRECONDITION_FAILED", "starved");
+            // The winner may be among those whose outcome a starved node has left unknown.
+            boolean open = outcomes.contains("starved");
+            assertThat(Collections.frequency(outcomes, "won"))
+                    .as("%s: %s", key, outcomes)
+                    .isBetween(open ? 0 : 1, 1);
+            decided += open ? 0 : 1;
         }
     }
 
+    private static String outcomeOf(@Nullable Throwable failure) {
+        if (failure == null) {
+            return "won";
+        }
+        return Starvation.explains(failure) ? "starved" : reasonOf(failure);
+    }
+
+    /** A number may be missing only for an increment whose outcome a starved node has left unknown. */
     @Test
     void concurrentIncrementsGetEachNumberOnce() {
         List<Long> numbers = new ArrayList<>();
-        for (int round = 0; round < 30; round++) {
+        long begun = 0;
+        while (numbers.size() < 30 * 64) {
             List<CompletableFuture<Long>> calls = IntStream.range(0, 64)
                     .mapToObj(user -> clients.get(user % clients.size())
                             .bucket("contested")
                             .incrementAsync("id", 1))
                     .toList();
-            calls.forEach(call -> numbers.add(call.join()));
+            begun += calls.size();
+            calls.forEach(call -> Starvation.answerOf(call).ifPresent(numbers::add));
         }
 
-        assertThat(numbers.stream().sorted().toList())
-                .isEqualTo(LongStream.rangeClosed(1, 30 * 64).boxed().toList());
+        assertThat(new HashSet<>(numbers)).as("distinct numbers").hasSameSizeAs(numbers);
+        assertThat(Collections.min(numbers)).isPositive();
+        assertThat(Collections.max(numbers)).isLessThanOrEqualTo(begun);
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.SecureNode;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.sdk.ToolCache;
@@ -145,13 +146,14 @@ final class PolyglotIT {
         }
         String script =
                 INSTALLS.matcher(commands).replaceAll("").replaceAll("(?m)^.* tidy$", "$0 || exit " + OUT_OF_REACH);
-        assertThat(shell(script, work).out()).contains("hello");
-
         String lastCommand = commands.strip().replaceFirst("(?s).*\n", "");
+        shell(script.substring(0, script.lastIndexOf(lastCommand)), work);
+        assertGreets(lastCommand, work);
+
         Files.writeString(
                 work.resolve(file), withToken(program, language, connects == null ? "try (QuorateClient" : connects));
         String fetch = language.equals("Go") ? "go mod tidy || exit " + OUT_OF_REACH + "\n" : "";
-        assertThat(shell(fetch + lastCommand, work).out()).contains("hello");
+        assertGreets(fetch + lastCommand, work);
 
         if (connects != null) {
             Matcher settings = Pattern.compile(
@@ -164,7 +166,7 @@ final class PolyglotIT {
                             "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(settings.group(1)))
                     .replace("\t\"google.golang.org/grpc\"\n", GO_IMPORTS);
             Files.writeString(work.resolve(file), patient);
-            assertThat(shell(lastCommand, work).out()).contains("hello");
+            assertGreets(lastCommand, work);
         }
         if (language.equals("TypeScript")) {
             Path compiler = installed("typescript", "npm install typescript", version);
@@ -173,6 +175,12 @@ final class PolyglotIT {
                             + file,
                     work);
         }
+    }
+
+    private static void assertGreets(String script, Path work) {
+        assertThat(succeeded(PassingFailures.outlastProgram(() -> runScript(script, work)))
+                        .out())
+                .contains("hello");
     }
 
     /**
@@ -257,17 +265,17 @@ final class PolyglotIT {
     /** The Java example uses the SDK, and runs from its source file. */
     @Test
     void java() throws Exception {
-        Ended example = Programs.run(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider",
-                        "-Dslf4j.internal.verbosity=WARN",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        EXAMPLES.resolve("java/Example.java").toString(),
-                        cluster.node(1).clientAddress()),
-                Map.of());
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(Programs.BRIEF_JVM.split(" ")));
+        command.addAll(List.of(
+                "-Dslf4j.provider=org.slf4j.nop.NOPServiceProvider",
+                "-Dslf4j.internal.verbosity=WARN",
+                "-cp",
+                System.getProperty("java.class.path"),
+                EXAMPLES.resolve("java/Example.java").toString(),
+                cluster.node(1).clientAddress()));
+        Ended example = PassingFailures.outlastProgram(() -> Programs.run(command, Map.of()));
         assertThat(example.exitCode()).as("%s", example).isZero();
         assertThat(example.out().lines())
                 .containsExactly(
@@ -278,9 +286,8 @@ final class PolyglotIT {
                         "update: bread+butter+jam",
                         "refused: BUCKET_NOT_FOUND {bucket=nowhere, buckets=default}",
                         "after delete: []");
-        List<String> command = new ArrayList<>(example.command());
         command.set(command.size() - 1, secure.seeds());
-        Ended withToken = Programs.run(command, credentials);
+        Ended withToken = PassingFailures.outlastProgram(() -> Programs.run(command, credentials));
         assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
     }
 
@@ -351,8 +358,9 @@ final class PolyglotIT {
         }
         Map<String, String> environment = new TreeMap<>(variables);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("YCSB_OPTS", "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData");
-        Ended run = Programs.run(command, environment);
+        environment.put("YCSB_OPTS", "-Xmx128m " + Programs.BRIEF_JVM);
+        Ended run = PassingFailures.outlastProgram(
+                () -> Programs.run(command, environment), ended -> ended.out().contains("Return=SERVICE_UNAVAILABLE"));
         Map<String, Integer> outcomes = new TreeMap<>();
         Matcher lines = Pattern.compile("^\\[(\\S+)], Return=(\\S+), (\\d+)$", Pattern.MULTILINE)
                 .matcher(run.out());
@@ -363,17 +371,17 @@ final class PolyglotIT {
         return outcomes;
     }
 
-    private static Ended run(String language, Path work) throws IOException, InterruptedException {
+    private static Ended run(String language, Path work) {
         Map<String, String> environment = Map.of("WORK", work.toString());
         String script = EXAMPLES.resolve(language).resolve("run.sh").toString();
-        Ended example =
-                Programs.run(List.of(script, cluster.node(1).clientAddress()), environment, work, Patience.LIMIT);
+        Ended example = PassingFailures.outlastProgram(() ->
+                Programs.run(List.of(script, cluster.node(1).clientAddress()), environment, work, Patience.LIMIT));
         assertThat(example.exitCode()).as("%s", example).isZero();
-        Ended withToken = Programs.run(
+        Ended withToken = PassingFailures.outlastProgram(() -> Programs.run(
                 List.of(script, secure.seeds().replace("127.0.0.1", "localhost")),
                 withCredentials(environment),
                 work,
-                Patience.LIMIT);
+                Patience.LIMIT));
         assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
         return example;
     }
@@ -398,13 +406,16 @@ final class PolyglotIT {
         return protoc.getParent() + ":" + System.getProperty("java.home") + "/bin:" + System.getenv("PATH");
     }
 
-    /** Skips the test if the script ends with {@link #OUT_OF_REACH}; any other failure is one. */
     private static Ended shell(String script, Path work) throws IOException, InterruptedException {
+        return succeeded(runScript(script, work));
+    }
+
+    private static Ended runScript(String script, Path work) throws IOException, InterruptedException {
         Map<String, String> environment = withCredentials(Map.of(
                 "PATH",
                 work.resolve("bin") + ":" + path(),
                 "JDK_JAVA_OPTIONS",
-                "-XX:TieredStopAtLevel=1",
+                Programs.BRIEF_JVM,
                 "npm_config_audit",
                 "false",
                 "PIP_DISABLE_PIP_VERSION_CHECK",
@@ -413,7 +424,11 @@ final class PolyglotIT {
                 REPOSITORY.toString(),
                 "PROTO",
                 REPOSITORY.resolve("proto/src/main/proto").toString()));
-        Ended ended = Programs.run(List.of("sh", "-ec", script), environment, work, Tools.INSTALL_PATIENCE);
+        return Programs.run(List.of("sh", "-ec", script), environment, work, Tools.INSTALL_PATIENCE);
+    }
+
+    /** Skips the test if the script has ended with {@link #OUT_OF_REACH}; any other failure is one. */
+    private static Ended succeeded(Ended ended) {
         assumeThat(ended.exitCode())
                 .as("skipped: a package registry is out of reach:\n%s", ended)
                 .isNotEqualTo(OUT_OF_REACH);

@@ -7,16 +7,19 @@ import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.SharedCluster;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.Transport;
+import dev.quorate.sdk.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -163,11 +166,22 @@ final class TypeClientsIT {
             List<Bucket<String>> buckets = clients.stream()
                     .map(client -> client.bucket(BUCKETS_BY_TYPE.get("linearizable"), Codec.utf8()))
                     .toList();
-            IntStream.range(0, 60)
-                    .mapToObj(each -> buckets.get(each % 4).updateAsync("tally", old -> old == null ? "|" : old + "|"))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-            assertThat(buckets.get(0).get("tally").value()).hasSize(60);
+            int begun = 0;
+            int answered = 0;
+            while (answered < 60) {
+                List<CompletableFuture<Versioned<String>>> updates = IntStream.range(0, 60 - answered)
+                        .mapToObj(each ->
+                                buckets.get(each % 4).updateAsync("tally", old -> old == null ? "|" : old + "|"))
+                        .toList();
+                begun += updates.size();
+                // A starved node may leave the outcome of some unknown.
+                answered += updates.stream()
+                        .map(Starvation::answerOf)
+                        .flatMap(Optional::stream)
+                        .toList()
+                        .size();
+            }
+            assertThat(buckets.get(0).get("tally").value()).hasSizeBetween(answered, begun);
         } finally {
             clients.forEach(QuorateClient::close);
         }

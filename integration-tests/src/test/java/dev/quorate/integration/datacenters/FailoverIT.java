@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -98,7 +99,7 @@ class FailoverIT {
         write("e", later, KEYS, "back");
         succeeds("-e e1 link wait");
         assertHoldsAll("w", token);
-        assertThat(succeeds("-e w1 cluster status").err()).doesNotContain("does not carry", "users differ", "although");
+        assertThat(statusAt("w1").err()).doesNotContain("does not carry", "users differ", "although");
     }
 
     private void restoreInEastAndMendTheLink() throws IOException {
@@ -109,7 +110,7 @@ class FailoverIT {
                 .contains("the link to west does not carry carts")
                 .doesNotContain("not compressed");
         assertThat(kvctl("-e e1 link wait").exitCode()).isEqualTo(9);
-        assertThat(succeeds("-e e1 cluster status").err()).contains("does not carry the bucket carts");
+        assertThat(statusAt("e1").err()).contains("does not carry the bucket carts");
         Files.delete(folder.resolve("carts.zdict"));
         runSection("datacenters.md", "### A bucket is not carried");
     }
@@ -141,6 +142,10 @@ class FailoverIT {
                 .toList();
         assertThat(commands).as(heading).isNotEmpty();
         commands.forEach(line -> succeeds(line.substring("    kvctl ".length())));
+    }
+
+    private Ended statusAt(String machine) {
+        return PassingFailures.statusOfAllNodes(() -> kvctl("-e " + machine + " cluster status"));
     }
 
     private Ended succeeds(String line) {

@@ -222,7 +222,7 @@ final class LinkedClustersIT {
         east.cluster().nodes().forEach(node -> node.install(former));
         east.cluster().start();
         List<String> keys = Filling.write(TEST, east.cluster(), FULL ? 1_000_000 : 5_000, VALUE);
-        assertThat(east.succeeds("cluster", "status")).contains("level 1").doesNotContain("upgrade");
+        assertThat(east.clusterStatus()).contains("level 1").doesNotContain("upgrade");
         assertThat(east.succeeds("link", "status")).contains("no links");
         east.succeeds("repair", "status");
         Complaints.assertComplains(east.kvctl("cluster", "upgrade", "--yes"), 6, "runs an earlier release");
@@ -233,7 +233,7 @@ final class LinkedClustersIT {
                 east.cluster().restartInThisJvm(node);
             }
         }
-        assertThat(east.succeeds("cluster", "status")).contains("level 1", "kvctl cluster upgrade");
+        assertThat(east.clusterStatus()).contains("level 1", "kvctl cluster upgrade");
         east.succeeds("cluster", "upgrade", "--yes");
         west = sites.foundLike(east, "west", FULL ? 3 : 2, "--replicas=2", "--slots=256")
                 .start();

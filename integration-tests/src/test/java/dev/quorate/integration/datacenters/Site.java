@@ -7,6 +7,7 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -36,6 +37,11 @@ record Site(String name, Cluster cluster) {
         Ended ended = kvctl(arguments);
         assertThat(ended.exitCode()).as("in %s: %s", name, ended).isZero();
         return ended.said();
+    }
+
+    String clusterStatus() {
+        return PassingFailures.statusOfAllNodes(() -> kvctl("cluster", "status"))
+                .said();
     }
 
     /** Replaces the first match in the configuration of each node. */

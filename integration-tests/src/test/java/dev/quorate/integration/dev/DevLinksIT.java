@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.PassingFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -62,7 +63,9 @@ final class DevLinksIT {
         assertThat(project.succeeds("dev partition east west").said()).contains("east->west cut", "west->east cut");
         project.succeeds("put alice book --bucket carts --cluster east");
         project.succeeds("--cluster west put alice lamp --bucket carts");
-        assertThat(project.succeeds("dev status").said()).contains("cluster east", "cluster west", "east->west cut");
+        assertThat(PassingFailures.statusOfAllNodes(() -> project.kvctl("dev status"))
+                        .said())
+                .contains("cluster east", "cluster west", "east->west cut");
         project.succeeds("dev heal");
         assertThat(project.succeeds("get alice --bucket carts --cluster east").said())
                 .contains("book", "lamp");

@@ -4,6 +4,7 @@ import static dev.quorate.integration.process.Complaints.assertComplains;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.PassingFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ final class TwoFoldersIT {
         shop.succeeds("dev up");
 
         for (DevFolder folder : List.of(shop, blog)) {
-            folder.succeeds("dev status");
+            PassingFailures.statusOfAllNodes(() -> folder.kvctl("dev status"));
             assertThat(folder.succeeds("get owner -c all").out())
                     .isEqualTo(folder.path().getFileName() + "\n");
             assertThat(folder.succeeds("get colour -c all").out()).isEqualTo("red\n");

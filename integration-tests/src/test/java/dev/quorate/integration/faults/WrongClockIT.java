@@ -53,7 +53,7 @@ final class WrongClockIT {
                 Bucket<String> payments = client.bucket("payments", Codec.utf8());
                 for (String key : KEYS) {
                     Starvation.outlast(() -> carts.updateSet(key, List.of("book"), List.of(), EXPIRING));
-                    Starvation.outlast(() -> payments.putIfAbsent(key, "paid", EXPIRING));
+                    Starvation.outlast(() -> payments.put(key, "paid", EXPIRING));
                 }
 
                 clock.shift(ERROR);

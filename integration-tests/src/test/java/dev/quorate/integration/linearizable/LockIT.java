@@ -8,9 +8,11 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.SharedCluster;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.ShiftedClock;
 import dev.quorate.integration.process.Signals;
 import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.QuorateClient;
@@ -37,6 +39,16 @@ final class LockIT {
     /** Ignores SIGTERM, as does its child. It names the child in the file {@code $0}, and notes SIGUSR1 in {@code $0.usr1}. */
     private static final String STUBBORN_JOB =
             "trap '' TERM; trap ': >$0.usr1' USR1; sleep 300 & echo $! >$0.new; mv $0.new $0; until wait; do :; done";
+
+    /** Like that job, and it pauses kvctl as soon as a signal has passed through it. Then it creates {@code $0.paused}. */
+    private static final String PAUSING_JOB = """
+            trap '' TERM; trap 'kill -STOP $PPID; : >$0.paused' USR1
+            sleep 300 & echo $! >$0
+            kill -USR1 $PPID
+            until wait; do :; done
+            """;
+    /** For a lease that is free: kvctl outlasts a starved node, but not a lease that an earlier command has wrongly kept. */
+    private static final String PATIENTLY = " --ttl 30m --wait " + Patience.LIMIT.toSeconds() + "s ";
 
     private static Cluster cluster;
 
@@ -71,11 +83,11 @@ final class LockIT {
         }
         exitsWith(
                 2,
-                "lock job -b locks --at-least 1h --",
+                "lock job -b locks" + PATIENTLY + "--at-least 1h --",
                 folder.resolve("no-such-program").toString());
         exitsWith(
                 42,
-                "lock job -b locks -- sh -c",
+                "lock job -b locks" + PATIENTLY + "-- sh -c",
                 "printf '%s\\n' $QUORATE_FENCE \"$1\" >$0; exit 42",
                 file.toString(),
                 "Zoë's $HOME");
@@ -92,7 +104,7 @@ final class LockIT {
         String cron = "lock hourly -b locks --at-least 1h --holder web1 -- sh -c";
         Instant began = Instant.now();
 
-        exitsWith(1, cron, "echo ran >>$0; false", runs.toString());
+        exitsWith(1, cron.replace(" -- ", PATIENTLY + "-- "), "echo ran >>$0; false", runs.toString());
         for (int machine = 2; machine <= 3; machine++) {
             assertThat(exitsWith(6, cron, "echo ran >>$0", runs.toString())).contains("'web1 (finished)'");
         }
@@ -102,7 +114,7 @@ final class LockIT {
             assertThat(client.bucket("locks").get("hourly").expiresAt().orElseThrow())
                     .isBetween(began.plusSeconds(3600), Instant.now().plusSeconds(3602));
         }
-        exitsWith(0, "lock long -b locks --at-least 1ms -- sleep 0.01");
+        exitsWith(0, "lock long -b locks" + PATIENTLY + "--at-least 1ms -- sleep 0.01");
         exitsWith(4, "get long -b locks");
     }
 
@@ -111,7 +123,7 @@ final class LockIT {
         Path file = folder.resolve("job");
         CompletableFuture<String> lock = CompletableFuture.supplyAsync(() -> exitsWith(
                 0,
-                "lock broken -b locks --ttl 1h --at-least 1h -- sh -c",
+                "lock broken -b locks" + PATIENTLY + "--at-least 1h -- sh -c",
                 "echo $$ >$0.new; mv $0.new $0; while [ -e $0 ]; do sleep 0.05; done",
                 file.toString()));
         processNamedIn(file);
@@ -125,21 +137,23 @@ final class LockIT {
 
     @Test
     void endsTheCommandWhenTheLeaseIsLost() throws Exception {
-        Path file = folder.resolve("lost");
-        CompletableFuture<String> lock = CompletableFuture.supplyAsync(
-                () -> exitsWith(8, "lock lost -b locks --ttl 15s -- sh -c", STUBBORN_JOB, file.toString()));
-        ProcessHandle child = processNamedIn(file);
-
+        ShiftedClock clock = ShiftedClock.in(folder);
+        Process lock = lock(clock.launcher(), "lost --ttl 1h --wait forever --grace 200ms", STUBBORN_JOB);
+        ProcessHandle child = processNamedIn(folder.resolve("job"));
         exitsWith(0, "put lost successor -b locks");
 
-        assertThat(lock.get()).contains("was lost");
+        // The renewal is due then, long before the lease would run out.
+        clock.shift(Duration.ofMinutes(21));
+
+        assertThat(lock.waitFor()).isEqualTo(8);
+        assertThat(folder.resolve("said")).content().contains("was lost");
         assertThat(runs(child)).isFalse();
         assertThat(exitsWith(0, "get lost -b locks")).isEqualTo("successor\n");
     }
 
     @Test
     void aCommandThatIgnoresSigtermIsKilledBeforeTheLeaseIsFreed() throws Exception {
-        Process lock = lock("stubborn --grace 200ms", STUBBORN_JOB);
+        Process lock = lock("stubborn" + PATIENTLY + "--grace 200ms", STUBBORN_JOB);
         ProcessHandle child = processNamedIn(folder.resolve("job"));
 
         lock.destroy();
@@ -173,7 +187,7 @@ final class LockIT {
 
     @Test
     void theCommandOfAKilledKvctlEndsBeforeItsLease() throws Exception {
-        Process lock = lock("killed --ttl 1h --grace 200ms", STUBBORN_JOB);
+        Process lock = lock("killed --ttl 1h --wait forever --grace 200ms", STUBBORN_JOB);
         ProcessHandle child = supervisedChildOf(lock);
 
         lock.destroyForcibly();
@@ -184,14 +198,28 @@ final class LockIT {
 
     @Test
     void theCommandOfAPausedKvctlEndsWithItsLease() throws Exception {
-        Process lock = lock("paused --ttl 15s --wait 1m", STUBBORN_JOB);
-        ProcessHandle child = supervisedChildOf(lock);
+        Process lock = pausedWithALeaseOf(Duration.ofSeconds(6));
 
-        Signals.send("STOP", lock.toHandle());
-        await().until(() -> !runs(child));
+        long child = Long.parseLong(Files.readString(folder.resolve("job")).strip());
+        ProcessHandle.of(child).ifPresent(started::add);
+        await().until(() -> ProcessIdentity.of(child).isEmpty());
+
         Signals.send("CONT", lock.toHandle());
-
         assertThat(lock.waitFor()).isEqualTo(8);
+    }
+
+    /** The guard goes by a clock that no test can set. On a starved machine kvctl may lose a short lease before its pause, and then gets a longer one. */
+    private Process pausedWithALeaseOf(Duration ttl) throws IOException {
+        Path paused = folder.resolve("job.paused");
+        Process lock = lock("paused --ttl " + ttl.toSeconds() + "s --wait " + 2 * ttl.toSeconds() + "s", PAUSING_JOB);
+        await().until(() -> Files.exists(paused) || !lock.isAlive());
+        if (Files.exists(paused)) {
+            return lock;
+        }
+        String said = Files.readString(folder.resolve("said"));
+        assertThat(said).matches(text -> text.contains("was lost") || wasStarved(text));
+        assertThat(ttl).as(said).isLessThan(Patience.LIMIT.dividedBy(2));
+        return pausedWithALeaseOf(ttl.multipliedBy(2));
     }
 
     @Test
@@ -201,7 +229,7 @@ final class LockIT {
         assumeTrue(Programs.run(List.of("sh", "-c", trial), Map.of()).exitCode() == 0, "needs root and setpriv");
         Process lock = lock(
                 withoutTheRightToKill,
-                "sudo --ttl 1h --grace 100ms",
+                "sudo --ttl 1h --wait forever --grace 100ms",
                 "exec setpriv --reuid 65534 sh -c 'echo $$; exec sleep 300' >$0");
         ProcessHandle command = processNamedIn(folder.resolve("job"));
 
@@ -270,9 +298,17 @@ final class LockIT {
         return ProcessIdentity.of(process.pid()).isPresent();
     }
 
+    /** Whether kvctl could not find out if the lease is free. */
+    private static boolean wasStarved(String said) {
+        return said.contains("the command was not run")
+                && (said.contains("[DEADLINE]") || Starvation.explainsOutput(said));
+    }
+
     private static String exitsWith(int exitCode, String command, String... moreWords) {
-        Ended ended = cluster.kvctl(Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(moreWords))
-                .toArray(String[]::new));
+        String[] words = Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(moreWords))
+                .toArray(String[]::new);
+        Ended ended =
+                await(command).pollInSameThread().until(() -> cluster.kvctl(words), run -> !wasStarved(run.said()));
         assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
         return ended.said();
     }

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The failures that a busy machine may cause in a healthy cluster: overload and timeouts. Only tests on virtual time can demand that there are none. */
@@ -29,6 +31,11 @@ public final class Starvation {
     /** The last two are timeouts between nodes: replicas answered too late, or have been silent for too long to be asked. */
     private static final Set<Reason> REASONS =
             EnumSet.of(Reason.OVERLOADED, Reason.DEADLINE, Reason.QUORUM_NOT_MET, Reason.NOT_ENOUGH_REPLICAS_ALIVE);
+
+    /** The same in the words of nodes, SDKs and gRPC, for where no reason is at hand. */
+    private static final Pattern MESSAGES =
+            Pattern.compile("Overloaded|Quorum not met|Not enough replicas alive|The deadline passed"
+                    + "|no result within|no answer (after|within)|(?i:deadline.?exceeded)");
 
     private static final int AMPLE_RETRIES = 1_000_000;
 
@@ -51,6 +58,11 @@ public final class Starvation {
         return REASONS.stream().anyMatch(known -> known.name().equals(reason));
     }
 
+    /** @param output of a program that has failed */
+    public static boolean explainsOutput(String output) {
+        return MESSAGES.matcher(output).find();
+    }
+
     /** @param failure of the SDK, or of a plain gRPC stub */
     public static boolean explains(Throwable failure) {
         if (failure instanceof CompletionException && failure.getCause() != null) {
@@ -63,7 +75,30 @@ public final class Starvation {
             return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED || explainsReason(reasonOf(status));
         }
         return failure instanceof QuorateException refused
-                && (REASONS.contains(refused.reason()) || isIncompleteDelete(refused));
+                && (REASONS.contains(refused.reason()) || isIncompleteDelete(refused) || followsATimeout(refused));
+    }
+
+    /** The owners of a linearizable key or a counter may be unable to tell the repetition of a write what became of an attempt that timed out. */
+    private static boolean followsATimeout(QuorateException failure) {
+        List<QuorateException.Attempt> open = failure.attempts().stream()
+                .limit(Math.max(0, failure.attempts().size() - 1))
+                .filter(QuorateException.Attempt::possiblyApplied)
+                .toList();
+        return failure.reason() == Reason.OUTCOME_UNKNOWN
+                && !open.isEmpty()
+                && open.stream().allMatch(attempt -> explainsOutput(attempt.cause()));
+    }
+
+    /** For a write that is not safe to repeat. Empty if it has failed in this way, and so may have been applied. Any other failure is thrown. */
+    public static <T> Optional<T> answerOf(CompletableFuture<T> write) {
+        try {
+            return Optional.of(write.join());
+        } catch (CompletionException failure) {
+            if (!explains(failure)) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
     }
 
     /** A plain delete reports these failures in another way if they hit its read or its second write. */

@@ -1,7 +1,9 @@
 package dev.quorate.integration.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.testing.Patience;
 import java.time.Duration;
@@ -9,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -27,17 +30,39 @@ public final class PassingFailures {
     /** A write with one of these words has another result if it is applied twice. */
     private static final Set<String> ONLY_ONCE = Set.of("incr", "--if-absent", "--if-current", "--context", "--prefix");
 
+    private static final int A_NODE_IS_DOWN = 5;
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private PassingFailures() {}
 
     /** @param words of the command that {@code run} runs */
     public static Ended outlast(List<String> words, Callable<Ended> run) {
-        return await(String.join(" ", words))
+        return repeat(String.join(" ", words), run, ended -> isPassing(words, ended));
+    }
+
+    /** Runs an example, which makes one attempt as kvctl does. It must be safe to repeat. */
+    public static Ended outlastProgram(Callable<Ended> run) {
+        return outlastProgram(run, ended -> ended.exitCode() != 0);
+    }
+
+    /** The same for a program that reports its failures in another way than by its exit code. */
+    public static Ended outlastProgram(Callable<Ended> run, Predicate<Ended> hasFailed) {
+        return repeat("a program", run, ended -> hasFailed.test(ended) && Starvation.explainsOutput(ended.said()));
+    }
+
+    /** Runs {@code cluster status} or {@code dev status} until it no longer takes a node for unreachable, as it may do with a starved one. */
+    public static Ended statusOfAllNodes(Callable<Ended> status) {
+        Ended ended = repeat("all nodes are up", status, run -> run.exitCode() == A_NODE_IS_DOWN);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
+    }
+
+    private static Ended repeat(String what, Callable<Ended> run, Predicate<Ended> isPassing) {
+        return await(what)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollInterval(PAUSE)
-                .until(run, ended -> !isPassing(words, ended));
+                .until(run, isPassing.negate());
     }
 
     static boolean applyTo(List<String> words) {

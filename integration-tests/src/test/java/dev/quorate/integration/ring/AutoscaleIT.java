@@ -8,6 +8,7 @@ import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MemberVerdict;
 import java.net.InetAddress;
@@ -57,7 +58,9 @@ final class AutoscaleIT {
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)).containsExactly("n1", "n2", "n3");
             assertThat(cluster.succeeds("get hello --r 3")).contains("world");
 
-            long autoscaler = JsonParser.parseString(cluster.succeeds("dev status -o json"))
+            long autoscaler = JsonParser.parseString(
+                            PassingFailures.statusOfAllNodes(() -> cluster.kvctl("dev status -o json"))
+                                    .out())
                     .getAsJsonObject()
                     .get("autoscalerPid")
                     .getAsLong();

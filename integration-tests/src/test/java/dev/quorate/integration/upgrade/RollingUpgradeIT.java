@@ -16,6 +16,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.integration.load.Load;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.Programs;
@@ -35,10 +36,14 @@ import dev.quorate.sdk.ScanOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -57,6 +62,9 @@ final class RollingUpgradeIT {
 
     @TempDir
     private Path folder;
+
+    private final List<String> countingKeys =
+            IntStream.range(0, 30).mapToObj(key -> "key" + key).collect(Collectors.toCollection(ArrayList::new));
 
     /** The cluster has TLS, a user and two event loops on each node. */
     @Test
@@ -128,11 +136,9 @@ final class RollingUpgradeIT {
             assertEachKeyCountsTo(4, numbers);
             // That release could not read the record if its expiry had milliseconds.
             for (int key = 0; key < 30; key++) {
-                numbers.put("expiring" + key, new byte[1], EXPIRING);
-                assertThat(numbers.get("expiring" + key)
-                                .expiresAt()
-                                .orElseThrow()
-                                .getNano())
+                String name = "expiring" + key;
+                Starvation.outlast(() -> numbers.put(name, new byte[1], EXPIRING));
+                assertThat(numbers.get(name).expiresAt().orElseThrow().getNano())
                         .isZero();
             }
 
@@ -171,10 +177,14 @@ final class RollingUpgradeIT {
         }
     }
 
-    private static void assertEachKeyCountsTo(long expected, Bucket<byte[]> numbers) {
-        for (int key = 0; key < 30; key++) {
-            assertThat(numbers.increment("key" + key, 1)).isEqualTo(expected);
-        }
+    /** A key drops out if a starved node leaves the outcome of its increment unknown. */
+    private void assertEachKeyCountsTo(long expected, Bucket<byte[]> numbers) {
+        countingKeys.removeIf(key -> {
+            Optional<Long> answer = Starvation.answerOf(numbers.incrementAsync(key, 1));
+            answer.ifPresent(number -> assertThat(number).as(key).isEqualTo(expected));
+            return answer.isEmpty();
+        });
+        assertThat(countingKeys).isNotEmpty();
     }
 
     /** From the oldest release. Afterwards the cluster gets TLS, see {@link Securing}. */

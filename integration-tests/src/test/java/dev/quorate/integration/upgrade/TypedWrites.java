@@ -24,7 +24,7 @@ final class TypedWrites implements AutoCloseable {
     private static final WriteOptions WRITES = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
 
     /** Leaves the processor to the nodes that start. */
-    private static final long PAUSE_MILLIS = 50;
+    private static final long PAUSE_MILLIS = 150;
 
     private final Bucket<String> latest;
     private final Bucket<String> linearizable;
