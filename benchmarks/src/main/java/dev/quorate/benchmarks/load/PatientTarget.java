@@ -1,20 +1,22 @@
 package dev.quorate.benchmarks.load;
 
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Retries operations that nodes refused as OVERLOADED, after a short pause. For writing all keys before a measurement, which can be faster than the
- * disk; never for measuring. Does not close its target.
+ * Retries operations that busy nodes have refused or not answered in time, after a short pause. For writing all keys before a measurement, which can be
+ * faster than the disk; never for measuring, since it may write a key twice. Does not close its target.
  */
 public final class PatientTarget implements Target {
-    private static final String REFUSED = "OVERLOADED";
+    private static final Set<String> PASSING = Set.of("OVERLOADED", "DEADLINE", "QUORUM_NOT_MET", "NOT_ENOUGH_REPLICAS_ALIVE");
     private static final long PAUSE_MILLIS = 100;
-    /** For a minute: a node that refuses for so long does not recover. */
-    private static final int MOST_ATTEMPTS = 600;
+    /** Nodes that fail an operation for so long do not recover, so no further one is retried. */
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final Target target;
     private final ScheduledExecutorService pauses = Loads.timer("bench-patience");
+    private volatile boolean givenUp;
 
     public PatientTarget(Target target) {
         this.target = target;
@@ -22,15 +24,18 @@ public final class PatientTarget implements Target {
 
     @Override
     public void start(Operation operation, byte[] key, Completion completion) {
-        attempt(operation, key, completion, 1);
+        attempt(operation, key, completion, System.nanoTime());
     }
 
-    private void attempt(Operation operation, byte[] key, Completion completion, int number) {
+    private void attempt(Operation operation, byte[] key, Completion completion, long beganNanos) {
         target.start(operation, key, failure -> {
-            if (number == MOST_ATTEMPTS || !REFUSED.equals(failure)) {
+            if (failure == null || givenUp || !PASSING.contains(failure)) {
+                completion.completed(failure);
+            } else if (System.nanoTime() - beganNanos > PATIENCE_NANOS) {
+                givenUp = true;
                 completion.completed(failure);
             } else {
-                Runnable again = () -> attempt(operation, key, completion, number + 1);
+                Runnable again = () -> attempt(operation, key, completion, beganNanos);
                 var unused = pauses.schedule(again, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             }
         });

@@ -3,6 +3,8 @@ package dev.quorate.benchmarks.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import dev.quorate.benchmarks.load.Target.Operation;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.nio.charset.StandardCharsets;
@@ -141,8 +143,9 @@ class LoopsTest {
                 .hasMessageContaining("STORAGE_FULL=3");
     }
 
-    @Test
-    void fillingRetriesOverloadedWrites() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"OVERLOADED", "DEADLINE"})
+    void fillingRetriesWritesThatBusyNodesHaveFailed(String reason) throws Exception {
         AtomicInteger refusals = new AtomicInteger(2);
         ConcurrentLinkedQueue<String> written = new ConcurrentLinkedQueue<>();
         Target busy = new Target() {
@@ -152,7 +155,7 @@ class LoopsTest {
                 if (operation == Operation.PUT && !refused) {
                     written.add(new String(key, StandardCharsets.US_ASCII));
                 }
-                completion.completed(refused ? "OVERLOADED" : null);
+                completion.completed(refused ? reason : null);
             }
 
             @Override

@@ -18,8 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,7 +31,6 @@ final class OwnNodesBenchIT {
     private static final String REPOSITORY = System.getProperty("repository");
 
     private static final Pattern REASON = Pattern.compile("([^{ ]+)=\\d+");
-    private static final Pattern UNWRITTEN_KEYS = Pattern.compile("not all keys could be written: (\\{.+})");
 
     /** No process here runs long enough to gain from the optimising compiler. */
     private static final String QUICK_COMPILER =
@@ -170,19 +167,12 @@ final class OwnNodesBenchIT {
     /** In this JVM, whose code is compiled already. The tests of a restart and of the comparison go through the launchers. */
     private String bench(String arguments) throws Exception {
         DevFolder project = DevFolder.create(folder, Programs.largeKvnode());
-        return outputOf(() -> project.kvctl("bench " + arguments));
+        return outputOf(project.kvctl("bench " + arguments));
     }
 
-    /** A benchmark gives up before it measures if a write of its keys times out, which a starved node may cause. */
-    private static String outputOf(Callable<Ended> benchmark) throws Exception {
-        while (true) {
-            Ended ended = benchmark.call();
-            Matcher unwritten = UNWRITTEN_KEYS.matcher(ended.err());
-            if (!unwritten.find() || !reasonsIn(unwritten.group(1)).allMatch(Starvation::explainsReason)) {
-                assertThat(ended.exitCode()).as("%s", ended).isZero();
-                return ended.out();
-            }
-        }
+    private static String outputOf(Ended ended) {
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended.out();
     }
 
     private static Stream<String> reasonsIn(String counts) {
@@ -199,7 +189,7 @@ final class OwnNodesBenchIT {
         command.addAll(List.of(arguments.split(" ")));
         Map<String, String> environment = new HashMap<>(variables);
         environment.putAll(Map.of("KVCTL_BUILD", "never", "KVCTL_OPTS", QUICK_COMPILER, "KVNODE_OPTS", QUICK_COMPILER));
-        return outputOf(() -> Programs.run(command, environment, folder, Duration.ofMinutes(10)));
+        return outputOf(Programs.run(command, environment, folder, Duration.ofMinutes(10)));
     }
 
     private static List<JsonObject> objects(JsonObject json, String name) {
