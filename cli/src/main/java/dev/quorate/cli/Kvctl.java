@@ -30,6 +30,7 @@ import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.node.NodeGroup;
 import dev.quorate.cli.redis.RedisCommand;
 import dev.quorate.cli.repair.RepairGroup;
+import dev.quorate.cli.snapshot.SnapshotGroup;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
@@ -119,6 +120,7 @@ public final class Kvctl {
             "node",
             "bucket",
             "backup",
+            "snapshot",
             "cert",
             "user",
             "autoscale",
@@ -214,6 +216,7 @@ public final class Kvctl {
             case "cert" -> CertGroup.class;
             case "user" -> UserGroup.class;
             case "backup" -> BackupGroup.class;
+            case "snapshot" -> SnapshotGroup.class;
             case "autoscale" -> AutoscaleGroup.class;
             case "redis" -> RedisCommand.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");

@@ -30,7 +30,9 @@ class ArchitectureTest {
             Set.of("bulk", "link", "node", "top", "autoscale"),
             Set.of("key", "repair", "user"),
             Set.of("bucket"),
-            Set.of("backup", "dev"),
+            Set.of("backup"),
+            Set.of("snapshot"),
+            Set.of("dev"),
             Set.of(""));
 
     @Test

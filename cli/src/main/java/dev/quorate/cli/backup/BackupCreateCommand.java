@@ -100,7 +100,7 @@ final class BackupCreateCommand extends KvctlCommand {
         Path folder = terminal().workingDirectory().resolve(named);
         MetricsFile metrics = metricsFile == null
                 ? null
-                : new MetricsFile(terminal().workingDirectory().resolve(metricsFile));
+                : new MetricsFile(terminal().workingDirectory().resolve(metricsFile), "backup");
         Backup parent =
                 since == null ? null : Backup.open(terminal().workingDirectory().resolve(since));
         ZstdLibrary.load(terminal());
@@ -153,7 +153,7 @@ final class BackupCreateCommand extends KvctlCommand {
             return ExitCode.PARTIAL;
         }
         if (metrics != null) {
-            metrics.succeeded(backup);
+            metrics.succeeded(backup.manifest().getClusterId(), backup.start());
         }
         return ExitCode.OK;
     }

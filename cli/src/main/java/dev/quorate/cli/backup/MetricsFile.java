@@ -7,31 +7,34 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 
 /**
- * The time of the last successful backup in the text format of Prometheus. Nodes cannot report it: they see only scans, and do not know whether the files
- * were written.
+ * The time of the last successful backup or snapshot in the text format of Prometheus. Nodes cannot report it, since none of them knows whether the
+ * whole command has succeeded.
+ *
+ * @param kind "backup" or "snapshot"
  */
-record MetricsFile(Path file) {
+public record MetricsFile(Path file, String kind) {
     /** Checks the place now, not after hours. */
-    MetricsFile {
+    public MetricsFile {
         CommandFailure.require(
                 Files.isWritable(file.resolveSibling(".")) && !Files.isDirectory(file),
                 "--metrics-file: " + file + " is not a file in a writable folder; nothing was written");
     }
 
-    void succeeded(Backup backup) {
-        String name = "quorate_backup_last_success_seconds";
-        String text = "# HELP " + name + " Unix time at which the last successful backup began\n# TYPE " + name
-                + " gauge\n" + name + "{cluster_id=\"" + backup.manifest().getClusterId() + "\"} "
-                + backup.start().getEpochSecond() + "\n";
+    public void succeeded(String clusterId, Instant start) {
+        String name = "quorate_" + kind + "_last_success_seconds";
+        String text = "# HELP " + name + " Unix time at which the last successful " + kind + " began\n# TYPE " + name
+                + " gauge\n" + name + "{cluster_id=\"" + clusterId + "\"} "
+                + start.getEpochSecond() + "\n";
         try {
             // Not a durable file, which the exporter's user could not read.
             Files.move(Files.writeString(DurableFiles.temporary(file), text), file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "the backup is complete, but " + file + " cannot be written: " + DurableFiles.cause(e),
+                    "the " + kind + " is complete, but " + file + " cannot be written: " + DurableFiles.cause(e),
                     null,
                     e);
         }

@@ -12,17 +12,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Does the steps of one command on several threads, and reports progress. The first failure ends all. */
-record Workers(int threads, Consumer<String> messages) {
+public record Workers(int threads, Consumer<String> messages) {
     private static final long PROGRESS_SECONDS = 10;
     /** An interrupt ends every wait of a step; this is for a disk that hangs. */
     private static final long END_SECONDS = 30;
 
-    /** One step, for a range or a part. */
-    interface Step<T> {
+    /** One step, for a range, a part or a node. */
+    public interface Step<T> {
         void run(T item) throws IOException, InterruptedException;
     }
 
-    <T> void run(List<T> items, Supplier<String> progress, Step<T> step) throws IOException, InterruptedException {
+    public <T> void run(List<T> items, Supplier<String> progress, Step<T> step)
+            throws IOException, InterruptedException {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             ExecutorCompletionService<T> ended = new ExecutorCompletionService<>(pool);

@@ -21,6 +21,7 @@ import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
+import dev.quorate.proto.admin.v1.SnapshotServiceGrpc;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
@@ -91,6 +92,10 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public MonitoringServiceGrpc.MonitoringServiceBlockingStub monitoring() {
         return MonitoringServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public SnapshotServiceGrpc.SnapshotServiceBlockingStub snapshots() {
+        return SnapshotServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
     public GetAutoscaleResponse getAutoscale() {

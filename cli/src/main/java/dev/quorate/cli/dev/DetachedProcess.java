@@ -80,8 +80,19 @@ final class DetachedProcess {
         }
     }
 
+    /** A program in the session of this command, which reads all its output. */
+    static Process attached(List<String> command, Path directory, Map<String, String> variables) throws IOException {
+        return builder(command, false, directory, variables).start();
+    }
+
     private static ProcessBuilder builder(
             List<String> command, boolean detached, Path directory, Map<String, String> variables, Path log) {
+        return builder(command, detached, directory, variables)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    }
+
+    private static ProcessBuilder builder(
+            List<String> command, boolean detached, Path directory, Map<String, String> variables) {
         List<String> words = new ArrayList<>();
         // In a session of its own, the process does not get the signals that a closing terminal sends to kvctl's
         // process group.
@@ -94,7 +105,6 @@ final class DetachedProcess {
         builder.environment().keySet().removeIf(DetachedProcess::isWithheld);
         builder.environment().putAll(variables);
         builder.redirectErrorStream(true);
-        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         return builder;
     }
 

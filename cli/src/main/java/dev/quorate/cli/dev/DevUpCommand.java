@@ -16,6 +16,7 @@ import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.local.RunningClusters;
+import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Option;
             "  kvctl dev up --bucket carts:set --bucket sessions:latest,ttl=30m",
             "  kvctl dev up --secure",
             "  kvctl dev up --redis",
+            "  kvctl dev up --from-snapshot /backup/friday --dir /tmp/friday",
             "  kvctl dev up --autoscale --most 6 --capacity 1000",
             "  kvctl dev up --nodes 5 --dir /tmp/five",
             "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
@@ -61,9 +63,8 @@ public final class DevUpCommand extends DevCommand {
     private static final int DEFAULT_NODES = 3;
     private static final int MOST_CLUSTERS = 8;
     private static final int DEFAULT_MOST = 6;
-    private static final String OTHER_CLUSTER =
-            "create one in another folder with --dir; or first delete this cluster and"
-                    + " its data with 'kvctl dev down --wipe'";
+    static final String OTHER_CLUSTER = "create one in another folder with --dir; or first delete this cluster and"
+            + " its data with 'kvctl dev down --wipe'";
 
     @Option(names = "--nodes", paramLabel = "NUMBER", description = "Number of nodes of a new cluster. Default: 3.")
     private @Nullable Integer nodes;
@@ -126,6 +127,9 @@ public final class DevUpCommand extends DevCommand {
     @Mixin
     private TimingOptions timing;
 
+    @Mixin
+    private SnapshotOptions snapshot;
+
     @Override
     protected ExitCode run() throws Exception {
         if (nodes != null && (nodes < 1 || nodes > MOST_NODES)) {
@@ -138,6 +142,7 @@ public final class DevUpCommand extends DevCommand {
         require(
                 !redis || (names.isEmpty() && linked().isEmpty()),
                 "--redis is for a single cluster, not for linked ones");
+        SnapshotParts parts = readSnapshot();
         warnOfIgnoredVariables();
         if (names.isEmpty() && options().cluster().isPresent()) {
             // Fails for an unknown name, before the lock creates the folder.
@@ -147,6 +152,9 @@ public final class DevUpCommand extends DevCommand {
         try (ClusterFolder.Lock ignored = top().lock(patience, this::sayWaiting)) {
             if (secure) {
                 requireAuthority();
+            }
+            if (parts != null) {
+                restore(parts);
             }
             if (names.isEmpty() && linked().isEmpty()) {
                 upSingle();
@@ -167,6 +175,27 @@ public final class DevUpCommand extends DevCommand {
                     "for linked clusters, --bucket takes only a name",
                     "add the bucket to each cluster afterwards: kvctl bucket create NAME --type TYPE --cluster CLUSTER");
         }
+    }
+
+    private @Nullable SnapshotParts readSnapshot() {
+        boolean restores = !snapshot.places.isEmpty();
+        require(
+                !restores || (nodes == null && !proxied && names.isEmpty() && linked().isEmpty()),
+                "--from-snapshot creates a single cluster with the members of the snapshot, so it excludes --nodes,"
+                        + " --proxied and linked clusters");
+        // The autoscaler finds the process of a member by its host label, and these members keep their former labels.
+        require(!autoscale || !(restores || isRestored(top())), "--autoscale is not for a cluster from a snapshot");
+        return snapshot.read(terminal());
+    }
+
+    private static boolean isRestored(ClusterFolder folder) {
+        return folder.holdsCluster() && Files.exists(folder.restoredPlan());
+    }
+
+    private void restore(SnapshotParts parts) throws IOException, InterruptedException {
+        LocalRestore restore = new LocalRestore(top(), parts, launcher(), this::say);
+        boolean heapIsGiven = spec().commandLine().getParseResult().hasMatchedOption("--heap");
+        restore.run(heapIsGiven ? heap : restore.heapInPlaceOf(heap), snapshot.salvage);
     }
 
     private void requireAuthority() throws IOException {
@@ -192,7 +221,7 @@ public final class DevUpCommand extends DevCommand {
             say("the autoscaler runs as process " + process.pid() + "; see 'kvctl autoscale status', and its log "
                     + top().autoscalerLog());
         }
-        String next = "kvctl put hello world";
+        String next = snapshot.places.isEmpty() ? "kvctl put hello world" : "kvctl bucket ls";
         if (redis || Files.exists(top().gateway())) {
             next = "redis-cli -u " + startGateway(cluster, isNew) + " set hello world";
         }
@@ -346,7 +375,7 @@ public final class DevUpCommand extends DevCommand {
         cluster.startAll(patience);
         // Never in an existing cluster, whose user may want to go back to the earlier release.
         boolean toBeClosed = LocalSecurity.isToBeClosed(folder);
-        if (found == null || toBeClosed) {
+        if (found == null || (toBeClosed && !isRestored(folder))) {
             raiseLevel(cluster);
         }
         if (toBeClosed) {

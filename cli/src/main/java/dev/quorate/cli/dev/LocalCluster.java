@@ -140,6 +140,7 @@ public final class LocalCluster implements ProxiedNetwork {
         ClusterFile cluster = new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy);
 
         folder.create();
+        folder.forgetCluster();
         for (ClusterFile.Node node : members) {
             folder.createNodeFolder(node);
             folder.writeSecret(
@@ -276,6 +277,7 @@ public final class LocalCluster implements ProxiedNetwork {
 
     /** Does not wait until they are ready. */
     List<ClusterFile.Node> launchAll(List<ClusterFile.Node> down) throws IOException, InterruptedException {
+        LocalRestore.requireFinished(folder);
         ClusterFile before = cluster;
         cluster = new Relocation(folder, progress).settle(cluster, down);
         if (!cluster.equals(before)) {

@@ -31,7 +31,11 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
 
     /** With a new token. */
     static NodeConfiguration of(String name, int number, Family family) {
-        return new NodeConfiguration(name, number, family, SecretFile.randomHex(new SecureRandom(), SECRET_BYTES));
+        return new NodeConfiguration(name, number, family, newToken());
+    }
+
+    static String newToken() {
+        return SecretFile.randomHex(new SecureRandom(), SECRET_BYTES);
     }
 
     /** For a cluster without links. */
@@ -64,14 +68,15 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
         return line.find() ? Optional.of(line.group(1)) : Optional.empty();
     }
 
-    /** For a node that joins later. It needs only the addresses of members and the token. */
+    /** For a node that joins later, or is restored from a snapshot. It needs only the addresses of members and the token. */
     static String joining(ClusterFile cluster, ClusterFile.Node self, Joining how) {
         String seeds = cluster.nodes().stream()
-                .filter(seed -> seed.number() != self.number())
+                .filter(seed ->
+                        seed.number() != self.number() || cluster.nodes().size() == 1)
                 .map(seed -> "    - " + seed.peerAddress() + "\n")
                 .collect(Collectors.joining());
         String listen = """
-                # Written by kvctl dev add; 'kvctl dev remove' removes it.
+                # Written by kvctl dev; 'kvctl dev remove' removes it.
                 listen:
                   client: %s
                   peer: %s

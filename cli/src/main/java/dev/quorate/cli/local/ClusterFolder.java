@@ -166,6 +166,23 @@ public final class ClusterFolder {
         return root.resolve("ports.json");
     }
 
+    /** The plan of 'dev up --from-snapshot', until all nodes have their data. */
+    public Path restorePlan() {
+        return root.resolve("restoring.json");
+    }
+
+    /** The same plan afterwards. */
+    public Path restoredPlan() {
+        return root.resolve("restored.json");
+    }
+
+    /** Call before a new cluster is written, for what an interrupted restore may have left. */
+    public void forgetCluster() throws IOException {
+        for (Path file : List.of(clusterFile(), restorePlan(), restoredPlan())) {
+            Files.deleteIfExists(file);
+        }
+    }
+
     /** Exists instead of {@code cluster.json} if this folder holds linked clusters: see {@link LinkedFile}. */
     public Path linkedFile() {
         return root.resolve("clusters.json");
@@ -479,7 +496,7 @@ public final class ClusterFolder {
                 authority())) {
             Files.deleteIfExists(file);
         }
-        Files.deleteIfExists(root.resolve("cluster.json"));
+        forgetCluster();
         Files.deleteIfExists(root.resolve("cluster.lock"));
         boolean empty;
         try (Stream<Path> left = Files.list(root)) {

@@ -1,4 +1,4 @@
-/** Backups, restores, imports and copies. */
+/** Backups, snapshots, restores, imports and copies. */
 @NullMarked
 package dev.quorate.integration.bulk;
 
