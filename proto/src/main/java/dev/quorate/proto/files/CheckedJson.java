@@ -30,6 +30,9 @@ public final class CheckedJson {
 
     /** Skips members that later releases have added. */
     public static <B extends Message.Builder> B read(Path file, B message) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is a folder, and not a file");
+        }
         if (Files.size(file) > MOST_BYTES) {
             throw new IOException(file + " has " + Files.size(file) + " bytes, more than the limit of " + MOST_BYTES);
         }

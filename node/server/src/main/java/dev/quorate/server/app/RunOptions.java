@@ -49,7 +49,7 @@ final class RunOptions {
     @Option(
             names = "--recover",
             description =
-                    "The data directory is an older copy, such as a snapshot: answer no reads from it until it has caught up with the other replicas.")
+                    "The data directory is an older copy, such as a copy of a disk: answer no reads from it until it has caught up with the other replicas.")
     boolean recover;
 
     @Option(

@@ -167,6 +167,7 @@ class RestoreCommandTest {
         assertRefused(restore(1, plan, copy, "--node", "n2"), list(2).getTables().getPath() + " is missing");
         Files.writeString(list, Files.readString(list).replace("friday", "monday"));
         assertRefused(restore(1, plan, list), list + " is damaged or edited");
+        assertRefused(restore(1, folder, copy), folder + " is a folder");
         assertRefused(restore(1, plan, folder), "has no list of a part");
         assertRefused(restore(1, plan, folder.resolve("nowhere")), "nowhere");
     }
