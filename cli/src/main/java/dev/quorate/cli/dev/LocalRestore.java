@@ -32,13 +32,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a local cluster of the parts of a snapshot, and starts no node. The plan stays in the folder: as {@link ClusterFolder#restorePlan} until all nodes
  * have their data, and then as {@link ClusterFolder#restoredPlan}. So a repeated command goes on where the first one ended.
  */
-final class LocalRestore {
+public final class LocalRestore {
     /** Of a key with all its siblings. Above it, an eighth of a local node's heap could not hold one read. The default log has room for any key. */
     private static final long LARGE_KEY_BYTES = 24 << 20;
 
@@ -51,12 +52,22 @@ final class LocalRestore {
     private final SnapshotParts parts;
     private final Path launcher;
     private final Consumer<String> progress;
+    private IntFunction<List<Integer>> freePorts = FreePorts::triples;
 
     LocalRestore(ClusterFolder folder, SnapshotParts parts, Path launcher, Consumer<String> progress) {
         this.folder = folder;
         this.parts = parts;
         this.launcher = launcher;
         this.progress = progress;
+    }
+
+    /** For a cluster that lasts for one command, and so leaves the ports from 7400 on to others. */
+    public static void temporary(
+            ClusterFolder folder, SnapshotParts parts, String heap, Path launcher, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        LocalRestore restore = new LocalRestore(folder, parts, launcher, progress);
+        restore.freePorts = FreePorts::temporaryTriples;
+        restore.run(heap, false);
     }
 
     /** A node that started without its data would wait for a cluster. */
@@ -124,7 +135,7 @@ final class LocalRestore {
 
     private ClusterFile create(String heap) throws IOException {
         List<SnapshotMember> members = parts.common().getMembersList();
-        Iterator<Integer> ports = FreePorts.triples(members.size()).iterator();
+        Iterator<Integer> ports = freePorts.apply(members.size()).iterator();
         Map<String, ClusterFile.Node> nodes = new LinkedHashMap<>();
         for (SnapshotMember member : members) {
             int port = ports.next();
