@@ -15,8 +15,9 @@ public final class NodeMetrics {
 
     private final List<String> texts;
 
-    private NodeMetrics(List<String> texts) {
-        this.texts = texts;
+    /** @param texts the metrics of each node, in the format of Prometheus */
+    public NodeMetrics(List<String> texts) {
+        this.texts = List.copyOf(texts);
     }
 
     static NodeMetrics of(List<Endpoint> adminPorts) {
@@ -32,6 +33,16 @@ public final class NodeMetrics {
             }
         }
         return sum;
+    }
+
+    /** Whether no flush or merge runs or is due. */
+    public boolean storageRests() {
+        return sum(
+                        "storage_frozen_tables",
+                        "storage_merges_running",
+                        "storage_awaiting_merge_bytes",
+                        "storage_compaction_left_bytes")
+                == 0;
     }
 
     /** The sum over all labels. */

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -108,6 +109,12 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     final RunningCluster prepare(Path folder, int nodes, ClusterShape shape, Path launcher) throws IOException {
         LocalCluster.Shape size = new LocalCluster.Shape(nodes, heap, breaksNodes());
         return RunningCluster.prepare(new ClusterFolder(folder), size, shape, overrides(), launcher, this::say);
+    }
+
+    /** Makes a second cluster from the parts of a snapshot of the original, and starts no node. */
+    protected final RunningCluster restore(RunningCluster original, List<Path> parts)
+            throws IOException, InterruptedException {
+        return original.restore(parts, shape(), overrides(), launcher(), this::say);
     }
 
     /** Starts the nodes without data, and notes their shape for the report. */

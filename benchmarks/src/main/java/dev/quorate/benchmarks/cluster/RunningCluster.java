@@ -13,9 +13,11 @@ import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.dev.LocalCluster;
+import dev.quorate.cli.dev.LocalRestore;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.core.ring.Feature;
@@ -72,11 +74,44 @@ public final class RunningCluster implements AutoCloseable {
                     "there is already a cluster in " + folder.root() + ": another measurement runs, or one was killed",
                     "if none runs, remove it: kvctl dev down --wipe --dir " + folder.root());
         }
-        ClusterSetup setup = new ClusterSetup(folder, shape);
-        setup.writeAuthority();
+        new ClusterSetup(folder, shape).writeAuthority();
         LocalCluster created = LocalCluster.create(folder, size, launcher, progress);
         // Nodes behind the proxy are there to be broken, and only detached ones have a disk that can be made slow.
-        RunningCluster prepared = new RunningCluster(folder, size.proxied() ? created : created.attached(), setup);
+        return of(folder, size.proxied() ? created : created.attached(), shape, overrides);
+    }
+
+    /** The new cluster lies in a folder within that of this one, and has its users. {@link #startAgain} starts the nodes. */
+    RunningCluster restore(
+            List<Path> parts,
+            ClusterShape shape,
+            Map<String, String> overrides,
+            Path launcher,
+            Consumer<String> progress)
+            throws IOException, InterruptedException {
+        ClusterFolder place = new ClusterFolder(folder.root().resolve("restored"));
+        try {
+            place.create();
+            new ClusterSetup(place, shape).writeAuthority();
+            if (Files.exists(folder.token())) {
+                Files.copy(folder.token(), place.token());
+            }
+            LocalRestore.temporary(
+                    place, SnapshotParts.read(parts, null), nodes().get(0).heap(), launcher, progress);
+        } catch (IOException | InterruptedException | CommandFailure failure) {
+            place.removeAll();
+            throw failure;
+        }
+        return of(
+                place,
+                LocalCluster.existing(place, place.read().orElseThrow(), launcher, progress)
+                        .attached(),
+                shape,
+                overrides);
+    }
+
+    private static RunningCluster of(
+            ClusterFolder folder, LocalCluster cluster, ClusterShape shape, Map<String, String> overrides) {
+        RunningCluster prepared = new RunningCluster(folder, cluster, new ClusterSetup(folder, shape));
         prepared.cluster.override(LOOPS_VARIABLE, Integer.toString(shape.loops()));
         overrides.forEach(prepared.cluster::override);
         Runtime.getRuntime().addShutdownHook(prepared.onInterrupt);

@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks.faults;
 
 import dev.quorate.benchmarks.cluster.NodeMetrics;
+import dev.quorate.benchmarks.cluster.ReplicaComparison;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.faults.OutageSecond.Stage;
 import dev.quorate.benchmarks.load.KeyDistribution;

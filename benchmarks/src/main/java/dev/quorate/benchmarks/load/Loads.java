@@ -128,10 +128,14 @@ public final class Loads {
     }
 
     public static ClosedLoop onEveryKey(Operation operation, Target target, long first, long endExclusive) {
+        return onEveryKey(operation, target, first, endExclusive, LOADERS);
+    }
+
+    public static ClosedLoop onEveryKey(Operation operation, Target target, long first, long endExclusive, int users) {
         return new ClosedLoop(
                 target,
-                LongStream.range(first, Math.min(first + LOADERS, endExclusive))
-                        .mapToObj(key -> Work.once(operation, key, LOADERS, endExclusive))
+                LongStream.range(first, Math.min(first + users, endExclusive))
+                        .mapToObj(key -> Work.once(operation, key, users, endExclusive))
                         .toList());
     }
 

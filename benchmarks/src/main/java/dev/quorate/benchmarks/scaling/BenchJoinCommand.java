@@ -57,9 +57,15 @@ import picocli.CommandLine.Option;
             "With --group-keys, one group of a bucket with a separator is written while a node is stopped. Anti-entropy repairs it, and then it moves,"
                     + " because a fourth node replaces that node. The other keys meanwhile get a third of the highest rate.",
             "",
+            "With --only data, three nodes with all keys take snapshots, are restored from one, refill an empty disk, repair a node that lacks 1 %% of"
+                    + " the keys, and let a fourth node join. Each step runs at rest and, except for the restore, beside a quarter of the highest rate. The"
+                    + " command prints each figure when it is known, and exits with 1 if a step has not moved the keys that it should.",
+            "",
             "Examples:",
             "  kvctl bench join",
             "  kvctl bench join --only load --key-count 1000000",
+            "  kvctl bench join --only data --key-count 10000000 --heap 768m",
+            "  kvctl bench join --only data --key-count 1000000 --steps refill,repair --phases rest",
             "  kvctl bench join --group-keys 1000000"
         })
 public final class BenchJoinCommand extends OwnNodesCommand {
@@ -73,7 +79,8 @@ public final class BenchJoinCommand extends OwnNodesCommand {
     enum Part {
         rest,
         load,
-        turns
+        turns,
+        data
     }
 
     /** @param cpuMicros of the first nodes together */
@@ -94,8 +101,22 @@ public final class BenchJoinCommand extends OwnNodesCommand {
         }
     }
 
-    @Option(names = "--only", paramLabel = "PART", description = "rest, load or turns. Default: the first two.")
+    @Option(names = "--only", paramLabel = "PART", description = "rest, load, turns or data. Default: the first two.")
     private @Nullable Part only;
+
+    @Option(
+            names = "--steps",
+            paramLabel = "STEP",
+            split = ",",
+            description = "With --only data: some of snapshot, restore, refill, repair and join. Default: all.")
+    private List<DataPlan.Step> steps = List.of(DataPlan.Step.values());
+
+    @Option(
+            names = "--phases",
+            paramLabel = "PHASE",
+            split = ",",
+            description = "With --only data: rest or load. Default: both.")
+    private List<DataPlan.Phase> phases = List.of(DataPlan.Phase.values());
 
     @Option(names = "--key-count", paramLabel = "NUMBER", description = "Number of keys. Default: ${DEFAULT-VALUE}.")
     private long keys = 20_000;
@@ -116,7 +137,8 @@ public final class BenchJoinCommand extends OwnNodesCommand {
             names = "--warm-up",
             paramLabel = "DURATION",
             defaultValue = "60s",
-            description = "Warm-up before the measurements under load. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Warm-up before the measurements under load. Default: ${DEFAULT-VALUE}, and half of that with --only data.")
     private Duration warmUp;
 
     @Option(
@@ -138,6 +160,10 @@ public final class BenchJoinCommand extends OwnNodesCommand {
 
     @Override
     protected Map<String, String> overrides() {
+        if (only == Part.data) {
+            // The nodes deliver hints, and compare with a peer that has returned, only when a step asks them to.
+            return Map.of("QUORATE_TRANSFER_PURGE_DELAY", "1s", "QUORATE_HANDOFF_SETTLE", "1h");
+        }
         // Hints would deliver the group before anti-entropy does.
         return groupKeys == null
                 ? Map.of("QUORATE_TRANSFER_PURGE_DELAY", "1s")
@@ -155,11 +181,14 @@ public final class BenchJoinCommand extends OwnNodesCommand {
                     groupKeys >= 10 * keys,
                     "--group-keys must be at least ten times --key-count, so that its traffic stands out");
         }
+        if (only == Part.data) {
+            return measureData();
+        }
+        CommandFailure.require(
+                !hasOption("--steps") && !hasOption("--phases"), "--steps and --phases need --only data");
         try (RunningCluster cluster = start(NODES);
                 Target target = pipeline(cluster, valueSize, true);
-                AdminConnection admin = AdminConnection.of(
-                        cluster.addresses().stream().map(cluster::asAdmin).toList(),
-                        options().timeout())) {
+                AdminConnection admin = admin(cluster)) {
             fill(target, keys);
             ServerProcesses first = cluster.processes();
             JoinTrial trial = new JoinTrial(cluster, admin, heap(), patience);
@@ -181,6 +210,35 @@ public final class BenchJoinCommand extends OwnNodesCommand {
             }
         }
         return report(json(), text());
+    }
+
+    private AdminConnection admin(RunningCluster cluster) {
+        return AdminConnection.of(
+                cluster.addresses().stream().map(cluster::asAdmin).toList(),
+                options().timeout());
+    }
+
+    private ExitCode measureData() throws IOException, InterruptedException {
+        DataPlan plan = new DataPlan(
+                keys,
+                valueSize,
+                steps,
+                phases,
+                hasOption("--warm-up") ? warmUp : warmUp.dividedBy(2),
+                duration,
+                options().timeout());
+        plan.check(shape().level());
+        DataReport result = new DataReport(this::say);
+        try (RunningCluster cluster = start(NODES);
+                AdminConnection admin = admin(cluster)) {
+            new DataRun(plan, cluster, new JoinTrial(cluster, admin, heap(), patience), this::restore, result).run();
+        }
+        JsonObject json = document();
+        json.addProperty("keyCount", keys);
+        json.addProperty("valueSize", valueSize);
+        json.add("data", result.json());
+        report(json, format("Three nodes, each with %,d keys and values of %,d B.\n", keys, valueSize) + result.text());
+        return result.isSound() ? ExitCode.OK : ExitCode.FAILURE;
     }
 
     private ExitCode measureLargeGroup(RunningCluster cluster, JoinTrial trial, Target others, long count)

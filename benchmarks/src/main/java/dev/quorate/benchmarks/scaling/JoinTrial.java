@@ -133,7 +133,7 @@ final class JoinTrial {
         }
     }
 
-    private void await(String otherwise, BooleanSupplier done) throws InterruptedException {
+    void await(String otherwise, BooleanSupplier done) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         while (!done.getAsBoolean()) {
             if (System.nanoTime() > giveUpAtNanos) {

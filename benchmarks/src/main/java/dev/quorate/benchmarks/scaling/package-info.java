@@ -1,4 +1,4 @@
-/** Measures how costs grow with keys, clients, event loops and nodes, and how fast nodes join and leave. */
+/** Measures how costs grow with keys, clients, event loops and nodes, how fast nodes join and leave, and how long snapshots, restores and repairs take. */
 @NullMarked
 package dev.quorate.benchmarks.scaling;
 

@@ -131,14 +131,7 @@ final class StorageNode implements AutoCloseable {
 
     /** Waits until no flush or merge runs or is due. */
     void settle() throws InterruptedException {
-        await(
-                "flushes and merges",
-                () -> metric(
-                                "storage_frozen_tables",
-                                "storage_merges_running",
-                                "storage_awaiting_merge_bytes",
-                                "storage_compaction_left_bytes")
-                        == 0);
+        await("flushes and merges", () -> cluster.metrics().storageRests());
     }
 
     /** Waits until sweeps have removed so many records, and the node has returned their space by itself. */

@@ -153,6 +153,21 @@ final class OwnNodesBenchIT {
         assertThat(folder.resolve(".quorate/compare")).doesNotExist();
     }
 
+    /** The command fails unless each step has moved its keys. */
+    @Test
+    @EnabledIfSystemProperty(
+            named = "backup.full",
+            matches = "true",
+            disabledReason = "it starts more than a dozen nodes; set -Dbackup.full=true")
+    void joinMeasuresEveryAimOfMovingData() throws Exception {
+        String report = bench("join --only=data --key-count=20000 --warm-up=1s --duration=4s --timeout=60s");
+        System.out.println(report);
+
+        assertThat(report.lines().filter(line -> line.matches(".* (met|missed)")))
+                .hasSize(8);
+        assertThat(folder.resolve(".quorate/join")).doesNotExist();
+    }
+
     /** The last cell is 0, or has the numbers by reason. */
     private static void assertFailedOnlyByStarvation(String row) {
         String failed = row.substring(row.lastIndexOf('|', row.length() - 2));

@@ -1,4 +1,4 @@
-package dev.quorate.benchmarks.faults;
+package dev.quorate.benchmarks.cluster;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorate.benchmarks.load.BenchKey;
@@ -13,32 +13,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Whether all owners of keys hold the same siblings, dots and bytes. Inspecting a key does not repair it, which a read would. */
-final class ReplicaComparison {
+public final class ReplicaComparison {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private ReplicaComparison() {}
 
     /** The keys whose owners differ, or that an owner lacks. */
-    static List<Long> differing(Endpoint adminPort, List<Long> keys) {
+    public static List<Long> differing(Endpoint adminPort, List<Long> keys) {
+        return select(adminPort, keys, seen -> {
+            Set<String> held = seen.getReplicasList().stream()
+                    .map(ReplicaComparison::siblings)
+                    .collect(Collectors.toSet());
+            return held.size() > 1 || held.contains("");
+        });
+    }
+
+    /** The keys of which an owner has no record at all. Writes that are under way do not change that. */
+    public static List<Long> lacking(Endpoint adminPort, List<Long> keys) {
+        return select(
+                adminPort,
+                keys,
+                seen -> seen.getReplicasList().stream()
+                        .anyMatch(replica -> replica.getOwner() && !replica.getPresent()));
+    }
+
+    private static List<Long> select(Endpoint adminPort, List<Long> keys, Predicate<InspectKeyResponse> wanted) {
         try (ClusterConnection connection = new ClusterConnection(List.of(adminPort), PATIENCE)) {
-            List<Long> differing = new ArrayList<>();
+            List<Long> selected = new ArrayList<>();
             for (long key : keys) {
                 InspectKeyRequest request = InspectKeyRequest.newBuilder()
                         .setKey(UnsafeByteOperations.unsafeWrap(BenchKey.of(key)))
                         .build();
                 InspectKeyResponse seen =
                         connection.call(Effect.READS, stubs -> stubs.inspect().inspectKey(request));
-                Set<String> held = seen.getReplicasList().stream()
-                        .map(ReplicaComparison::siblings)
-                        .collect(Collectors.toSet());
-                if (held.size() > 1 || held.contains("")) {
-                    differing.add(key);
+                if (wanted.test(seen)) {
+                    selected.add(key);
                 }
             }
-            return differing;
+            return selected;
         }
     }
 
