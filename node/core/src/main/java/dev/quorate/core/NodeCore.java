@@ -1,12 +1,11 @@
 package dev.quorate.core;
 
-import org.jspecify.annotations.Nullable;
-import dev.quorate.core.snapshot.PartState;
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.node.Loops;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.snapshot.PartState;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
@@ -17,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and stops one node, the same way in the server and in the simulation. Requests enter through a {@link Router}; keys belong to a {@link Shard}, and the

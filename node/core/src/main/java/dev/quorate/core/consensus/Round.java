@@ -8,6 +8,7 @@ import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.storage.RemovalLog;
 import dev.quorate.core.storage.Storage.WriteKind;
@@ -82,7 +83,7 @@ final class Round {
         this.patience = patience;
         this.ended = ended;
         List<NodeId> row = local.ownership().owners(request.key(), hash);
-        this.majority = majorityOf(row.size());
+        this.majority = kind == RoundKind.READ && isInherited(ballot) ? row.size() : majorityOf(row.size());
         this.voters = registers.reachableInOrder.apply(request.key(), row);
         this.agreeing = new ArrayList<>(majority);
         this.damagesBefore = local.records().damages().count();
@@ -91,6 +92,15 @@ final class Round {
     /** The votes that a round needs. Any two such sets of owners overlap. */
     static int majorityOf(int owners) {
         return owners / 2 + 1;
+    }
+
+    /**
+     * Whether the ballot is from before a restore. The owners' parts may lack the promises that had outbid it, so only all of them can confirm it
+     * (rules.md B10).
+     */
+    private boolean isInherited(long accepted) {
+        Bucket bucket = local.keyspace().bucketOf(request.key());
+        return accepted != 0 && bucket != null && accepted < bucket.firstVersion();
     }
 
     /** Call within {@link Voter#withRecord}. */

@@ -1,15 +1,15 @@
 package dev.quorate.core.snapshot;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -54,8 +54,7 @@ public record SnapshotVerdict(
             return new SnapshotVerdict(SnapshotFinding.SLOTS_MOVE, missing, List.of(), List.of());
         }
         List<NodeId> recovering = parts.values().stream()
-                .filter(part ->
-                        part.recovering().stream().anyMatch(slot -> isOwned(ring, part.node(), slot)))
+                .filter(part -> part.recovering().stream().anyMatch(slot -> isOwned(ring, part.node(), slot)))
                 .map(PartReport::node)
                 .toList();
         List<PartQuorum> quorums = quorums(ring, ring.buckets().or(configured).buckets(), parts);
@@ -68,8 +67,7 @@ public record SnapshotVerdict(
         return slot < ring.table().slots() && ring.table().owns(node, slot);
     }
 
-    private static List<PartQuorum> quorums(
-            RingState ring, List<Bucket> buckets, SortedMap<NodeId, PartReport> parts) {
+    private static List<PartQuorum> quorums(RingState ring, List<Bucket> buckets, SortedMap<NodeId, PartReport> parts) {
         // A ring may have thousands of slots and of buckets, but few different quorums.
         Map<List<Integer>, List<String>> byQuorum = new LinkedHashMap<>();
         for (Bucket bucket : buckets) {

@@ -80,11 +80,12 @@ final class Acceptor {
                 });
     }
 
-    /** Adds the memory of a voter that has accepted the first ring of a new generation, under a ballot below all that proposers make there. */
+    /** Adds the memory of a voter whose only vote is for this ring, under a ballot below all that a proposer makes in its generation. */
     static WriteBatch havingAccepted(RingState ring, WriteBatch batch) {
-        Ballot lowest = new Ballot(ring.version().generation(), 0, 0);
-        return batch.andPut(Table.META, PROMISED, bytes(lowest, Bytes.owning(new byte[] {SURE})))
-                .andPut(Table.META, ACCEPTED, bytes(lowest, RingCodec.encode(ring)));
+        Ballot ballot =
+                new Ballot(ring.version().generation(), 0, ring.voters().get(0).number());
+        return batch.andPut(Table.META, PROMISED, bytes(ballot, Bytes.owning(new byte[] {SURE})))
+                .andPut(Table.META, ACCEPTED, bytes(ballot, RingCodec.encode(ring)));
     }
 
     /** Whether the voter abstains because it may have lost its memory. */

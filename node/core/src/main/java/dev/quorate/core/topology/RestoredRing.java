@@ -52,7 +52,7 @@ public final class RestoredRing {
                 "the snapshot has the members %s, and the plan %s",
                 members,
                 homes.keySet());
-        // Counters need epochs above all that the parts hold, and cursors a ring that no feed has had (rules.md B6).
+        // No vote, share of a counter or cursor of the original may belong to a ring of this cluster (rules.md B6).
         RingEdit edit = taken.edit().newGeneration();
         for (NodeEntry entry : taken.active()) {
             NewHome home = homes.get(entry.id());
@@ -76,7 +76,12 @@ public final class RestoredRing {
         String problem = addresses.problem();
         Check.argument(problem == null, "%s: the %s", entry.id(), problem);
         return new NodeEntry(
-                entry.placement(), home.uuid(), addresses.client(), addresses.peer(), addresses.admin(), entry.status());
+                entry.placement(),
+                home.uuid(),
+                addresses.client(),
+                addresses.peer(),
+                addresses.admin(),
+                entry.status());
     }
 
     private static ScalingSettings switchedOff(ScalingSettings former) {
@@ -93,8 +98,8 @@ public final class RestoredRing {
     }
 
     /**
-     * What a member's part, or its empty disk, needs before the first start. All voters begin as if they had accepted the restored ring, and none
-     * keeps a ring that the former cluster may have gone on with (rules.md B5).
+     * What a member's part, or its empty disk, needs before the first start. Its votes are replaced by one for the restored ring, since a proposer changes
+     * only a ring that the voters report as accepted (rules.md B5).
      */
     public static WriteBatch changes(RingState restored) {
         return Acceptor.havingAccepted(restored, RingKeeper.storing(restored));

@@ -5,6 +5,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.RingVersion;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -15,7 +16,7 @@ final class VersionRanges {
     /** More than a key uses up in years of writes. All the buckets that a cluster can ever create take less than half of the 63 bits. */
     static final long STEP = 1L << 48;
 
-    /** Covers a million changes of the ring that a cluster makes after its snapshot, as for a backup (consensus.md P13). */
+    /** Covers a million changes of the ring that a cluster makes after its snapshot, as for a backup (consensus.md P13), or 15 steps. */
     static final long RESTORE_GAP = 1L << 52;
 
     private VersionRanges() {}
@@ -54,19 +55,23 @@ final class VersionRanges {
      * @param remembersDropped whether the ring can also place the buckets that are created later, which the original may have had too
      */
     static BucketCatalog restored(BucketCatalog catalog, boolean remembersDropped) {
-        BucketCatalog raised = catalog.withBuckets(catalog.buckets().stream()
-                .map(bucket ->
-                        hasVersions(bucket) ? bucket.withType(bucket.type(), aboveGap(bucket.firstVersion())) : bucket)
-                .toList());
-        return remembersDropped ? raised.withDroppedFirstVersion(aboveGap(nextFirstVersion(catalog))) : raised;
-    }
-
-    private static long aboveGap(long firstVersion) {
+        List<Bucket> ascending = catalog.buckets().stream()
+                .filter(VersionRanges::hasVersions)
+                .sorted(Comparator.comparingLong(Bucket::firstVersion))
+                .toList();
+        // The original may have dropped any of them and created it again, which puts it above all the others.
+        long next = nextFirstVersion(catalog);
         Check.argument(
-                firstVersion <= Bucket.MAX_FIRST_VERSION - RESTORE_GAP,
-                "no versions are left above those of a bucket that begin at %d",
-                firstVersion);
-        return firstVersion + RESTORE_GAP;
+                next <= Bucket.MAX_FIRST_VERSION - RESTORE_GAP - (STEP * ascending.size()),
+                "no versions are left above those of the snapshot's linearizable buckets, which reach %d",
+                next);
+        long lowest = next + RESTORE_GAP;
+        BucketCatalog raised = catalog;
+        for (int rank = 0; rank < ascending.size(); rank++) {
+            Bucket bucket = ascending.get(rank);
+            raised = raised.with(bucket.withType(bucket.type(), lowest + (STEP * rank)));
+        }
+        return remembersDropped ? raised.withDroppedFirstVersion(lowest) : raised;
     }
 
     /** Any later ring has a higher base, so a key that starts anew under it repeats no version from that ring. */
