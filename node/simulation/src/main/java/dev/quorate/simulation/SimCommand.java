@@ -12,6 +12,7 @@ import dev.quorate.simulation.plan.PausePlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
+import dev.quorate.simulation.plan.SnapshotPlans;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Command;
             SimCommand.OfPauses.class,
             SimCommand.OfAbsences.class,
             SimCommand.OfMixed.class,
-            SimCommand.OfGroups.class
+            SimCommand.OfGroups.class,
+            SimCommand.OfSnapshots.class
         },
         sortOptions = false,
         description = {
@@ -298,6 +300,29 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return GroupPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim snapshots}. */
+    @Command(
+            name = "snapshots",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Take snapshots of clusters with faults, restore them, and check that they keep every promised write.")
+    static final class OfSnapshots extends SweepCommand {
+        OfSnapshots() {
+            super("sim snapshots", List.of("restored_", "sim_restores_", "sim_snapshot", "tombstones_collected_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return SnapshotPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return SnapshotPlans.plan(seed, mostLoops);
         }
     }
 

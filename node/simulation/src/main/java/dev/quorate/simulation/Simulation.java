@@ -1,13 +1,9 @@
 package dev.quorate.simulation;
 
-import dev.quorate.simulation.check.Checks;
-import dev.quorate.simulation.check.Settling;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
-import dev.quorate.simulation.workload.ApiCalls;
 import dev.quorate.simulation.workload.Stage;
-import dev.quorate.simulation.workload.Workload;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.SimCluster;
@@ -16,9 +12,7 @@ import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Situations;
 import dev.quorate.simulation.world.Subject;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +30,7 @@ public final class Simulation {
         this.plan = plan;
         this.world = new SimWorld(plan.seed());
         this.fleet = new Fleet(world, plan.clusters(), plan.links(), plan::buckets, subject);
-        Checks checks = new Checks(fleet);
-        this.stage = new Stage(fleet, checks, new Settling(checks), new ApiCalls(fleet), plan.grouping());
+        this.stage = Stage.of(fleet, plan.grouping());
     }
 
     /** Runs the plan of a seed with production's rules. */
@@ -51,7 +44,9 @@ public final class Simulation {
 
     private RunReport run() {
         try {
-            runPhases();
+            stage.play(() -> plan.workloads().stream()
+                    .map(workload -> workload.start(stage))
+                    .toList());
         } catch (RuntimeException | AssertionError defect) {
             stage.findings()
                     .violations()
@@ -79,25 +74,6 @@ public final class Simulation {
                         .sum(),
                 fleet.situations(),
                 fleet.metrics().totals());
-    }
-
-    private void runPhases() {
-        fleet.clusters().forEach(SimCluster::startAll);
-        if (plan.links().linkedFirst()) {
-            stage.settling().awaitLinks();
-        }
-        List<Workload.Clients> clients = new ArrayList<>();
-        plan.workloads().forEach(workload -> clients.add(workload.start(stage)));
-        fleet.clusters().forEach(SimCluster::beginChaos);
-        world.pass(plan.first().setup().chaosNanos());
-        clients.forEach(Workload.Clients::beforeHealing);
-        fleet.heal();
-        stage.settling().rest();
-        clients.forEach(Workload.Clients::afterHealing);
-        stage.settling().becomeEqual();
-        clients.forEach(Workload.Clients::readAtRest);
-        stage.calls().awaitReadsAtRest(stage.findings());
-        clients.forEach(Workload.Clients::probe);
     }
 
     private void countSituations() {

@@ -52,12 +52,15 @@ final class OrderWitness {
             if (record == null && process.storage().wasReadDamaged(change.key())) {
                 lost(List.of(change.key()));
             } else if (record != null && cluster.ring().hasSeparators() && !entries.containsKey(change.key())) {
-                stored(process, change.key(), codec.decode(record).key());
+                stored(
+                        process.name().toString(),
+                        change.key(),
+                        codec.decode(record).key());
             }
         }
     }
 
-    private void stored(SimProcess process, Bytes at, Key key) {
+    private void stored(String node, Bytes at, Key key) {
         Bytes separator = cluster.ring().separatorOf(key);
         if (separator.isEmpty()) {
             return;
@@ -72,8 +75,7 @@ final class OrderWitness {
             findings.violated(
                     "I50",
                     name,
-                    process.name() + " stores it under " + at.hex() + ", not "
-                            + KeyHash.fromBytes(Bytes.owning(expected)));
+                    node + " stores it under " + at.hex() + ", not " + KeyHash.fromBytes(Bytes.owning(expected)));
         }
         entries.put(at, group.concat(Bytes.utf8(name.substring(end))));
     }
@@ -85,6 +87,12 @@ final class OrderWitness {
 
     /** Checks what a crash has left on a disk. */
     void starting(int machine, SimDisk disk) {
+        if (disk.boot() == 0) {
+            // A restored disk has records that no machine of this cluster has stored.
+            disk.table(Table.DATA)
+                    .forEach((at, record) ->
+                            stored("n" + machine, at, codec.decode(record).key()));
+        }
         compare(
                 "n" + machine + " starts",
                 disk.table(Table.DATA).keySet(),

@@ -107,6 +107,15 @@ public final class RegisterCall {
         return this;
     }
 
+    RegisterCall withoutOutcome() {
+        RegisterCall open = new RegisterCall(verb, bit, startNanos);
+        open.expectedVersion = expectedVersion;
+        open.life = life;
+        open.fixedMillis = fixedMillis;
+        open.ensuresExpiry = ensuresExpiry;
+        return open;
+    }
+
     public Ending ending() {
         return ending;
     }

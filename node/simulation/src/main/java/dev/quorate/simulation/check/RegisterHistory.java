@@ -26,6 +26,20 @@ public final class RegisterHistory {
         return call;
     }
 
+    /** The history with which a cluster begins that is restored from that snapshot. */
+    public RegisterHistory restored(SnapshotTimes times) {
+        RegisterHistory kept = new RegisterHistory();
+        kept.writes = writes;
+        for (RegisterCall call : calls) {
+            if (call.endNanos < times.beganNanos()) {
+                kept.calls.add(call);
+            } else if (call.isWrite() && call.startNanos <= times.copiedNanos()) {
+                kept.calls.add(call.ending == RegisterCall.Ending.NOTHING_DONE ? call : call.withoutOutcome());
+            }
+        }
+        return kept;
+    }
+
     public int writes() {
         return writes;
     }

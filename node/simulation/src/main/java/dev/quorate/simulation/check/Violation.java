@@ -37,6 +37,12 @@ public record Violation(String invariant, String key, String text) {
     /** A value reached a cluster that would decompress it with another dictionary. */
     public static final String GARBLED = "garbled";
 
+    /** The nodes disagree on a snapshot, or a restored cluster seeks a linked one. */
+    public static final String SNAPSHOT = "snapshot";
+
+    /** A restored cluster gave out a version that does not exceed all those of the original. */
+    public static final String FENCING = "fencing";
+
     @Override
     public String toString() {
         return invariant + (key.isEmpty() ? "" : " " + key) + ": " + text;

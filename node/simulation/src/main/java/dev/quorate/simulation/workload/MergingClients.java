@@ -17,6 +17,7 @@ import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.Tally;
+import dev.quorate.simulation.check.SnapshotTimes;
 import dev.quorate.simulation.workload.MergingHistory.NotedRead;
 import dev.quorate.simulation.workload.MergingHistory.NotedWrite;
 import dev.quorate.simulation.world.Deployment;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>I32: a set loses no add, and no removed item returns
  * </ul>
  */
-final class MergingClients implements QueriedKey {
+final class MergingClients implements RestorableKey {
     private static final int MOST_INCREMENTS = 31;
     private static final int MOST_ATTEMPTS = 3;
     private static final int ITEMS = 12;
@@ -61,19 +62,33 @@ final class MergingClients implements QueriedKey {
     private int writes;
 
     MergingClients(Stage stage, SimRandom random, ClientChannel channel, Bucket bucket, String name) {
+        this(stage, random, channel, bucket, name, new MergingHistory(bucket.type()));
+    }
+
+    private MergingClients(
+            Stage stage, SimRandom random, ClientChannel channel, Bucket bucket, String name, MergingHistory history) {
         this.stage = stage;
         this.world = stage.world();
         this.random = random;
         this.channel = channel;
         this.bucket = bucket;
         this.key = new Key(bucket.id(), Bytes.utf8(name));
-        this.history = new MergingHistory(bucket.type());
+        this.history = history;
         Deployment deployment = stage.fleet().first().deployment();
         // Such a run demands that all tombstones go, and has clocks whose tombstones must stay for hours (rules.md T4).
         boolean neverDeletes = bucket.type() == BucketType.LATEST && deployment.collects() && !deployment.expires();
         this.removals = neverDeletes ? 0 : random.pick(List.of(0.0, 0.1, 0.4));
         this.expiries =
                 bucket.longestLifeSeconds() != 0 ? 1 : deployment.expires() ? random.pick(List.of(0.0, 0.0, 0.5)) : 0;
+    }
+
+    @Override
+    public RestorableKey restored(Stage later, SimRandom itsRandom, ClientChannel itsChannel, SnapshotTimes times) {
+        MergingHistory kept =
+                history.restored(stage.fleet().first(), later.fleet().first(), times);
+        MergingClients next = new MergingClients(later, itsRandom, itsChannel, bucket, name().utf8(), kept);
+        next.writes = writes;
+        return next;
     }
 
     @Override
@@ -186,7 +201,8 @@ final class MergingClients implements QueriedKey {
         }
     }
 
-    void readAtRest(SimCluster cluster) {
+    @Override
+    public void mustRead(SimCluster cluster) {
         long begunNanos = world.now();
         stage.calls()
                 .getAtRest(
@@ -194,6 +210,11 @@ final class MergingClients implements QueriedKey {
                         bucket.name(),
                         key.bytes().utf8(),
                         answer -> judge(noted(cluster, begunNanos, true), answer.siblings(), answer.partial()));
+    }
+
+    @Override
+    public void readAtRest(SimCluster cluster) {
+        mustRead(cluster);
         checkStoredCounters(
                 cluster, cluster.deployment().collects() ? cluster.settings().unfoldedShares() : Integer.MAX_VALUE);
     }

@@ -1,6 +1,7 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.simulation.check.SnapshotTimes;
 import dev.quorate.simulation.world.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients did to one key of the type latest, counter or set, and what a read may show after that. In all three, a write adds an element,
+ * What clients did to one key that is not linearizable, and what a read may show after that. In all those types, a write adds an element,
  * removes elements, or both. An element is a value, one increment or an item. Times are those of the world.
  */
 final class MergingHistory {
@@ -74,6 +75,31 @@ final class MergingHistory {
 
     MergingHistory(BucketType type) {
         this.type = type;
+    }
+
+    /** The history with which {@code restored} begins. Only strict writes of the original itself are promised. */
+    MergingHistory restored(SimCluster original, SimCluster restored, SnapshotTimes times) {
+        MergingHistory kept = new MergingHistory(type);
+        kept.openTouches = openTouches;
+        kept.touchedUntilNanos = touchedUntilNanos;
+        for (NotedWrite write : writes) {
+            if (write.begunNanos > times.copiedNanos()) {
+                continue;
+            }
+            NotedWrite copy = new NotedWrite(restored, write.adds, write.removes, write.begunNanos, write.lifeNanos);
+            copy.settledNanos = Math.min(write.settledNanos, times.copiedNanos());
+            copy.promisedEndNanos = write.promisedEndNanos;
+            copy.ensuresExpiry = write.ensuresExpiry;
+            if (write.cluster == original && write.strict && write.acknowledgedNanos < times.beganNanos()) {
+                copy.acknowledgedNanos = write.acknowledgedNanos;
+                copy.strict = true;
+                copy.overwrote = write.overwrote;
+                copy.touchedNanos = write.touchedNanos < times.beganNanos() ? write.touchedNanos : NEVER;
+                copy.touchedUntilNanos = write.touchedUntilNanos;
+            }
+            kept.writes.add(copy);
+        }
+        return kept;
     }
 
     void begun(NotedWrite write) {

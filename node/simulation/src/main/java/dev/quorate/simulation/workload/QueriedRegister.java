@@ -7,6 +7,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Verb;
 import dev.quorate.simulation.check.RegisterHistory;
+import dev.quorate.simulation.check.SnapshotTimes;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
@@ -15,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A linearizable key of a group in one cluster. Its puts, deletes, gets and the pages that cover it must have a sequential order. */
-final class QueriedRegister implements QueriedKey {
+final class QueriedRegister implements RestorableKey {
     // Each write without an outcome makes the search for an order slower.
     private static final int MOST_WRITES = 20;
     private static final int MOST_OPEN_WRITES = 4;
@@ -25,9 +26,20 @@ final class QueriedRegister implements QueriedKey {
     private final ClientChannel channel;
     private final Bucket bucket;
     private final String name;
-    private final RegisterHistory history = new RegisterHistory();
+    private final RegisterHistory history;
+    // A restored key has inherited some writes of both kinds.
+    private final int mostWrites;
+    private final long mostOpenWrites;
 
     QueriedRegister(Stage stage, SimRandom random, ClientChannel channel, Bucket bucket, String name) {
+        this(stage, random, channel, bucket, name, new RegisterHistory());
+    }
+
+    private QueriedRegister(
+            Stage stage, SimRandom random, ClientChannel channel, Bucket bucket, String name, RegisterHistory history) {
+        this.history = history;
+        this.mostWrites = history.writes() + MOST_WRITES;
+        this.mostOpenWrites = history.openWrites() + MOST_OPEN_WRITES;
         this.stage = stage;
         this.random = random;
         this.channel = channel;
@@ -42,7 +54,7 @@ final class QueriedRegister implements QueriedKey {
 
     @Override
     public void act(SimCluster cluster) {
-        boolean usedUp = history.writes() >= MOST_WRITES || history.openWrites() >= MOST_OPEN_WRITES;
+        boolean usedUp = history.writes() >= mostWrites || history.openWrites() >= mostOpenWrites;
         Verb verb = usedUp ? Verb.GET : random.pick(List.of(Verb.GET, Verb.PUT, Verb.PUT, Verb.INCREMENT, Verb.DELETE));
         RegisterCall call = history.begin(verb, stage.world().now());
         if (verb == Verb.PUT && cluster.deployment().expires() && random.chance(0.3)) {
@@ -64,6 +76,22 @@ final class QueriedRegister implements QueriedKey {
                         }
                     }
                 });
+    }
+
+    @Override
+    public RestorableKey restored(Stage later, SimRandom itsRandom, ClientChannel itsChannel, SnapshotTimes times) {
+        return new QueriedRegister(later, itsRandom, itsChannel, bucket, name, history.restored(times));
+    }
+
+    @Override
+    public void mustRead(SimCluster cluster) {
+        RegisterCall read = history.begin(Verb.GET, stage.world().now());
+        stage.calls()
+                .getAtRest(
+                        cluster,
+                        bucket.name(),
+                        name,
+                        answer -> read.ended(Result.of(answer), stage.world().now()));
     }
 
     @Override

@@ -3,16 +3,64 @@ package dev.quorate.simulation.workload;
 import dev.quorate.simulation.check.Checks;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.Settling;
+import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The parts of a run that its workloads share. */
 public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls, Grouping grouping) {
+    private static final long LOOK_NANOS = 200_000_000L;
+    private static final long PATIENCE_NANOS = 30_000_000_000L;
+
+    /** Call before the first process starts. */
+    public static Stage of(Fleet fleet, Grouping grouping) {
+        Checks checks = new Checks(fleet);
+        return new Stage(fleet, checks, new Settling(checks), new ApiCalls(fleet), grouping);
+    }
+
+    /** Runs all phases, from the start of the clusters to the last checks of the clients. */
+    public void play(Supplier<List<Workload.Clients>> starting) {
+        fleet.clusters().forEach(SimCluster::startAll);
+        if (fleet.links().linkedFirst()) {
+            settling.awaitLinks();
+        }
+        List<Workload.Clients> clients = starting.get();
+        fleet.clusters().forEach(SimCluster::beginChaos);
+        world().pass(fleet.first().setup().chaosNanos());
+        clients.forEach(Workload.Clients::beforeHealing);
+        fleet.heal();
+        settling.rest();
+        clients.forEach(Workload.Clients::afterHealing);
+        settling.becomeEqual();
+        clients.forEach(Workload.Clients::readAtRest);
+        calls.awaitReadsAtRest(findings());
+        clients.forEach(Workload.Clients::probe);
+    }
+
+    /** Lets time pass until that holds. The step runs between the looks, and may repeat a request. */
+    void await(String what, BooleanSupplier holds, Runnable step) {
+        world().passWhile(
+                        () -> {
+                            if (holds.getAsBoolean()) {
+                                return Optional.empty();
+                            }
+                            step.run();
+                            return Optional.of(
+                                    what + " does not happen;" + fleet.first().unreachable());
+                        },
+                        LOOK_NANOS,
+                        PATIENCE_NANOS)
+                .ifPresent(text -> findings().violated(Violation.AVAILABILITY, "", text));
+    }
+
     SimWorld world() {
         return fleet.world();
     }

@@ -9,6 +9,9 @@ import java.util.function.Function;
 
 /** All clusters of one run and the lines between them, on one virtual time and with one set of counters. */
 public final class Fleet {
+    /** More than two right clocks differ by. */
+    private static final long RESTORE_NANOS = 2_000_000_000L;
+
     private final SimWorld world;
     private final LinkSpec links;
     private final SimMetrics metrics = new SimMetrics();
@@ -24,9 +27,7 @@ public final class Fleet {
             LinkSpec links,
             Function<ClusterSpec, List<Bucket>> buckets,
             Subject subject) {
-        this.world = world;
-        this.links = links;
-        this.lines = new SimLines(world, links, clusters);
+        this(world, links);
         for (ClusterSpec spec : specs) {
             clusters.add(new SimCluster(
                     world,
@@ -36,6 +37,29 @@ public final class Fleet {
                     metrics,
                     situations));
         }
+    }
+
+    private Fleet(SimWorld world, LinkSpec links) {
+        this.world = world;
+        this.links = links;
+        this.lines = new SimLines(world, links, clusters);
+    }
+
+    /**
+     * A cluster whose machines have the restored disks. It has a world of its own, whose time goes on from that of this one.
+     *
+     * @param spec with as many machines as the original, and another seed, so that no boot number repeats
+     */
+    public Fleet restored(ClusterSpec spec, Restore restore) {
+        SimWorld later = new SimWorld(spec.setup().seed());
+        later.runUntil(world.now() + RESTORE_NANOS);
+        Fleet fleet = new Fleet(later, LinkSpec.NONE);
+        NodeSettings settings = new NodeSettings(later, spec, first().setup(), List.of(), restore);
+        SimCluster cluster =
+                new SimCluster(later, settings, new Subject(), fleet.lines, fleet.metrics, fleet.situations);
+        cluster.fillDisks(restore);
+        fleet.clusters.add(cluster);
+        return fleet;
     }
 
     /** One cluster with only its default bucket. */

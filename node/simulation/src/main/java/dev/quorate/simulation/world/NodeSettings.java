@@ -56,14 +56,28 @@ public final class NodeSettings {
      * @param moreBuckets follow the default bucket, with ids from 2
      */
     NodeSettings(SimWorld world, ClusterSpec spec, Setup ofFirstCluster, List<Bucket> moreBuckets) {
+        this(world, spec, ofFirstCluster, moreBuckets, null);
+    }
+
+    /** @param restore null for a cluster that is founded; otherwise it gives the hash seed, the first ring and the buckets */
+    NodeSettings(
+            SimWorld world,
+            ClusterSpec spec,
+            Setup ofFirstCluster,
+            List<Bucket> moreBuckets,
+            @Nullable Restore restore) {
         this.spec = spec;
         this.setup = spec.setup();
         this.deployment = spec.deployment();
-        this.mostLoops = Math.min(spec.mostLoops(), 1 << setup.log2Slots());
         // Linked clusters share both secrets.
-        this.hashSeed = bytes(world.random("hash seed", 0), 16);
-        this.clusterKey = bytes(world.random("cluster key", 0), 32);
-        this.genesis = genesisRing(spec.tuning().replaceAfter());
+        this.hashSeed = restore == null
+                ? bytes(world.random("hash seed", 0), 16)
+                : restore.original().settings().hashSeed;
+        this.clusterKey = restore != null && restore.keepsClusterKey()
+                ? restore.original().settings().clusterKey
+                : bytes(world.random("cluster key", 0), 32);
+        this.genesis = restore == null ? genesisRing(spec.tuning().replaceAfter()) : restore.ring();
+        this.mostLoops = Math.min(spec.mostLoops(), genesis.table().slots());
         Bucket first = new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
@@ -75,12 +89,14 @@ public final class NodeSettings {
                 setup.writeMode(),
                 setup.repair(),
                 MirroredValues.DICTIONARY);
-        this.buckets = Stream.concat(
-                        Stream.of(first.within(spec.firstReplicas().defaultBucket())),
-                        moreBuckets.stream()
-                                .map(bucket ->
-                                        bucket.within(spec.firstReplicas().ring())))
-                .toList();
+        this.buckets = restore != null
+                ? restore.original().settings().buckets
+                : Stream.concat(
+                                Stream.of(first.within(spec.firstReplicas().defaultBucket())),
+                                moreBuckets.stream()
+                                        .map(bucket -> bucket.within(
+                                                spec.firstReplicas().ring())))
+                        .toList();
         this.replication = new ReplicationConfig(
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(30),

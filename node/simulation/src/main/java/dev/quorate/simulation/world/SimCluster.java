@@ -322,8 +322,20 @@ public final class SimCluster implements FaultyPaths.Host {
         return faults.diesBeforeAnswering(process, acknowledgesWrite);
     }
 
+    /** Call before the first start. The machines of nodes that the restored ring lacks stay switched off. */
+    void fillDisks(Restore restore) {
+        room.keepAddresses();
+        for (SimMachine machine : room.machines()) {
+            if (ring.isActive(machine.number())) {
+                machine.replaceDisk(restore.diskOf(new NodeId(machine.number()), settings.genesis()));
+            } else {
+                machine.lost(true);
+            }
+        }
+    }
+
     public void startAll() {
-        room.machines().forEach(room::start);
+        room.machines().stream().filter(machine -> !machine.isLost()).forEach(room::start);
     }
 
     /** Schedules the faults and the changes of the ring. Their times count from now. */

@@ -33,6 +33,7 @@ public final class SimLines {
     private final BitSet cut = new BitSet();
     private double mishaps;
     private boolean comparisonsPass;
+    private boolean strangerSought;
 
     /** @param clusters by number; may be filled later */
     SimLines(SimWorld world, LinkSpec spec, List<SimCluster> clusters) {
@@ -64,6 +65,11 @@ public final class SimLines {
     /** Without comparisons, marks alone have to bring every write. */
     public void passComparisons(boolean pass) {
         comparisonsPass = pass;
+    }
+
+    /** Whether a node has tried to reach a cluster outside this fleet. */
+    public boolean wasStrangerSought() {
+        return strangerSought;
     }
 
     public void heal() {
@@ -140,6 +146,10 @@ public final class SimLines {
 
         @Override
         public void tryAnotherNode(int cluster) {
+            if (cluster > clusters.size()) {
+                strangerSought = true;
+                return;
+            }
             List<SimProcess> serving = cluster(cluster).serving();
             if (!serving.isEmpty()) {
                 // Like a server, it goes through the nodes in turn.

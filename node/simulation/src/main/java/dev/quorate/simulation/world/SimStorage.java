@@ -142,6 +142,17 @@ public final class SimStorage implements Storage {
         return visible(Table.DATA).get(key);
     }
 
+    /** The disk as it would be if all batches so far were flushed. */
+    SimDisk flushedCopy() {
+        SimDisk copy = disk.copy();
+        visible.forEach((table, content) -> {
+            copy.table(table).clear();
+            copy.table(table).putAll(content);
+        });
+        copy.apply(new WriteBatch(), lsn);
+        return copy;
+    }
+
     /** All values in the node's memory, without simulated damage: for the checker. */
     public Map<Bytes, Bytes> content(Table table) {
         return Collections.unmodifiableMap(visible(table));
