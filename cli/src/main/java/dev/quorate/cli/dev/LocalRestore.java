@@ -108,7 +108,7 @@ public final class LocalRestore {
             if (unfinished == null) {
                 throw CommandFailure.precondition(
                         folder.root() + " holds a cluster that is not from " + parts.title(),
-                        DevUpCommand.OTHER_CLUSTER);
+                        holdsAPart() ? "restore it in another folder with --dir" : DevUpCommand.OTHER_CLUSTER);
             }
             if (!unfinished.getMembersList().stream()
                     .allMatch(member -> member.getHasPart() == parts.parts().containsKey(member.getNode()))) {
@@ -125,6 +125,16 @@ public final class LocalRestore {
     }
 
     /** Null unless the file has a plan for this snapshot. */
+    /** Then wiping the cluster would delete the snapshot. */
+    private boolean holdsAPart() throws IOException {
+        for (SnapshotParts.Part part : parts.parts().values()) {
+            if (part.file().toRealPath().startsWith(folder.root().toRealPath())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private @Nullable RestorePlan earlierPlan(Path file) throws IOException {
         if (Files.notExists(file)) {
             return null;

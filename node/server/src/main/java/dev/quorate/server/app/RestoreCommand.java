@@ -207,7 +207,8 @@ final class RestoreCommand extends CommandBase {
     }
 
     private void fill(Path directory, ClusterSettings cluster, @Nullable ListedPart part) throws IOException {
-        String files = part == null ? "" : part.snapshotId() + " " + part.node();
+        // A run that was salvaged must not pass for the sound one of a later attempt.
+        String files = part == null || salvage ? "" : part.snapshotId() + " " + part.node();
         try (PartRestore restore = PartRestore.begin(directory, files)) {
             if (part != null) {
                 restore.bring(

@@ -109,12 +109,12 @@ class RestoreCommandTest {
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, "")) {
             nodes.startAll(this::joiningFile);
             assertServesAllKeys(nodes);
+            nodes.awaitReady();
             ClusterServiceGrpc.newBlockingStub(nodes.admin(3)).pauseTransfers(PauseTransfersRequest.getDefaultInstance());
             assertThat(nodes.metric(3, "quorate_ring_generation")).isOne();
             assertThat(restore(1, plan, part(1))).isZero();
             assertThat(printed.toString()).contains("is restored already");
 
-            nodes.awaitReady();
             nodes.stop(1);
             assertServesAllKeys(nodes);
             assertThat(nodes.fatal).isEmpty();

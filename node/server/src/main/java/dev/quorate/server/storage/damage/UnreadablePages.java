@@ -1,5 +1,7 @@
 package dev.quorate.server.storage.damage;
 
+import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.LmdbFile;
@@ -44,12 +46,73 @@ public final class UnreadablePages {
 
     /** Gives the file at least this length, and zeros in place of each page that cannot be read. Returns the bytes that were replaced. */
     static long replaceByZeros(Path file, long length) throws IOException {
+        long inCopy = Files.exists(file) && isLinked(file) && !isWhole(file, length) ? replaceByCopy(file) : 0;
         try (FileChannel channel = FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            return replaceByZeros(channel::read, channel, length);
+            return inCopy + replaceByZeros(channel::read, channel, length);
         }
+    }
+
+    /** Then it is also a file of a snapshot, or of a node that was restored from one. A page that fails only now must not be lost there too. */
+    private static boolean isLinked(Path file) throws IOException {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && (int) Files.getAttribute(file, "unix:nlink") > 1;
+    }
+
+    private static boolean isWhole(Path file, long length) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES);
+            for (long chunk = 0; chunk < length; chunk += CHUNK_BYTES) {
+                if (!canRead(channel::read, buffer, chunk, Math.min(length, chunk + CHUNK_BYTES))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    private static long replaceByCopy(Path file) throws IOException {
+        Path copy = file.resolveSibling("salvaged.new");
+        Files.deleteIfExists(copy);
+        long replaced;
+        try (FileChannel from = FileChannel.open(file);
+                FileChannel to = FileChannel.open(
+                        copy,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            replaced = copyReadable(from, to);
+            to.force(true);
+        }
+        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
+        return replaced;
+    }
+
+    /** Copies a file, with zeros in place of each page that cannot be read. Returns the bytes that were replaced. */
+    public static long copyReadable(FileChannel from, FileChannel to) throws IOException {
+        return copyReadable(from::read, from.size(), to);
+    }
+
+    static long copyReadable(PageSource source, long size, FileChannel to) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES);
+        long replaced = 0;
+        long badChunkEnd = 0;
+        for (long at = 0; at < size; ) {
+            boolean byPages = at < badChunkEnd;
+            long end = Math.min(size, at + (byPages ? PAGE_BYTES : CHUNK_BYTES));
+            boolean read = canRead(source, buffer, at, end);
+            if (!read && !byPages) {
+                badChunkEnd = end;
+                continue;
+            }
+            ByteBuffer bytes = read ? buffer.flip() : ByteBuffer.allocate((int) (end - at));
+            replaced += read ? 0 : bytes.remaining();
+            while (bytes.hasRemaining()) {
+                at += to.write(bytes, at);
+            }
+        }
+        return replaced;
     }
 
     static long replaceByZeros(PageSource source, FileChannel target, long length) throws IOException {

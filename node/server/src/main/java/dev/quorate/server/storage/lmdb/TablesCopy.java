@@ -29,7 +29,7 @@ import org.lmdbjava.Txn;
  * are copied again, and only the last step holds them up. For one thread and one attempt.
  */
 public final class TablesCopy {
-    private static final String FOLDER = "next";
+    public static final String FOLDER = "next";
 
     private static final long STEP_BYTES = 4 << 20;
 

@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.snapshot;
 
+import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.lmdb.LmdbTables;
@@ -39,6 +40,7 @@ final class PartCopy {
     final CompletableFuture<TakenPart> result = new CompletableFuture<>();
 
     private final LmdbTables tables;
+    private final DiskSpace disk;
     private final Headroom room;
     private final Snapshots.LogFlushes flushes;
     private final Thread thread = Daemons.thread("quorate-snapshot-copy", this::run);
@@ -50,12 +52,18 @@ final class PartCopy {
     private final List<PartFiles.LinkedRun> runs = new ArrayList<>();
     private long workingSinceNanos;
 
-    PartCopy(PartName name, PartFolder folder, LmdbTables tables, Headroom room, Snapshots.LogFlushes flushes) {
+    PartCopy(PartName name, PartFolder folder, LmdbTables tables, DiskSpace disk, Headroom room, Snapshots.LogFlushes flushes) {
         this.name = name;
         this.folder = folder;
         this.tables = tables;
+        this.disk = disk;
         this.room = room;
         this.flushes = flushes;
+    }
+
+    /** The copy and the pages that it pins take space. It ends before the node would refuse puts because of that. */
+    static long leastFreeBytes(DiskSpace disk) {
+        return disk.reserveBytes() + disk.reserveBytes() / 4;
     }
 
     void start() {
@@ -181,6 +189,10 @@ final class PartCopy {
         String shortage = room.shortage();
         if (cancelled || shortage != null) {
             throw new CancellationException(Objects.requireNonNullElse(shortage, "it was discarded"));
+        }
+        if (disk.freeBytes() < leastFreeBytes(disk)) {
+            throw new CancellationException(disk.directory() + " has only " + (disk.freeBytes() >> 20)
+                    + " MiB free. Free space there, or remove a snapshot with 'kvctl snapshot rm'");
         }
         LockSupport.parkNanos(nanos);
     }

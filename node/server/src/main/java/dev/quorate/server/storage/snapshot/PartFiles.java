@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/**
- * The files of one part, with paths relative to its folder.
- *
- * @throws IllegalArgumentException if a path could lead out of that folder
- */
+/** The files of one part, with paths relative to its folder. The constructor refuses a path that could lead out of that folder. */
 public record PartFiles(CopiedTables tables, List<LinkedRun> runs) {
     private static final Pattern PATH = Pattern.compile("(runs/)?[A-Za-z0-9][A-Za-z0-9._-]*");
 

@@ -1,5 +1,7 @@
 package dev.quorate.server.storage.snapshot;
 
+import dev.quorate.server.storage.lmdb.TablesCopy;
+import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.FileTree;
 import java.io.IOException;
@@ -43,6 +45,13 @@ public record PartFolder(Path path) {
 
     boolean isFinished() throws IOException {
         return !lists().isEmpty();
+    }
+
+    /** False for a folder into which an operator has fetched other things, such as the parts of all nodes. */
+    boolean hasOnlyFilesOfAPart() throws IOException {
+        return filesIn(path).stream()
+                .map(file -> String.valueOf(file.getFileName()))
+                .allMatch(file -> file.equals(RunFolder.NAME) || file.equals(TablesCopy.FOLDER) || file.startsWith(name() + "."));
     }
 
     /** The list goes first, so that a crash leaves an unfinished part and not an incomplete one. */

@@ -5,10 +5,9 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * What the files of a part are named for.
+ * What the files of a part are named for. The constructor's messages are for operators.
  *
  * @param id differs for each attempt, so that no name stands for two contents (rules.md B9)
- * @throws IllegalArgumentException with words for the operator
  */
 public record PartName(String snapshot, NodeId node, String id) {
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";

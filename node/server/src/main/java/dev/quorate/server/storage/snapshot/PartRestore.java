@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.snapshot;
 
+import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
@@ -65,7 +66,7 @@ public final class PartRestore implements AutoCloseable {
         }
     }
 
-    /** @param source stands for the files that will be restored; the runs of another source are not kept */
+    /** @param source stands for the files that will be restored; the runs of another source are not kept, and an empty one keeps none */
     public static PartRestore begin(Path directory, String source) throws IOException {
         DataDirectory.requireAccess(DataDirectory.create(directory));
         PartRestore restore = new PartRestore(directory, DirectoryLock.acquire(directory));
@@ -81,7 +82,7 @@ public final class PartRestore implements AutoCloseable {
 
     private void clear(String source) throws IOException {
         Path mark = directory.resolve(MARK);
-        boolean sameSource = Files.exists(mark) && Files.readString(mark).equals(source);
+        boolean sameSource = !source.isEmpty() && Files.exists(mark) && Files.readString(mark).equals(source);
         for (Path file : FormerData.filesOfNode(directory)) {
             if (!sameSource || !file.equals(lmdb)) {
                 FileTree.delete(file);
@@ -98,7 +99,7 @@ public final class PartRestore implements AutoCloseable {
     /**
      * Links the runs if they are on the same file system, and otherwise copies them.
      *
-     * @param salvage leaves out the missing runs, and links none, since the node may then write to them
+     * @param salvage leaves out the missing runs, and copies the others with zeros for their unreadable pages
      * @param restored receives further bytes
      */
     public void bring(Path folder, PartFiles files, boolean salvage, LongConsumer restored) throws IOException {
@@ -117,9 +118,9 @@ public final class PartRestore implements AutoCloseable {
         requireRoom(files.tables().bytes()
                 + toCopy.stream().mapToLong(PartFiles.LinkedRun::bytes).sum());
         for (PartFiles.LinkedRun run : toCopy) {
-            copy(folder.resolve(run.path()), runs.file(run.id()), restored);
+            copy(folder.resolve(run.path()), runs.file(run.id()), salvage, restored);
         }
-        copy(folder.resolve(files.tables().path()), LmdbFile.ofEnvironment(lmdb), restored);
+        copy(folder.resolve(files.tables().path()), LmdbFile.ofEnvironment(lmdb), false, restored);
         DiskLogFiles.syncDirectory(runFolder);
     }
 
@@ -149,7 +150,7 @@ public final class PartRestore implements AutoCloseable {
     }
 
     /** The file has its name only when it is whole. It keeps its time, so that later snapshots give it the same name. */
-    private static void copy(Path source, Path target, LongConsumer copied) throws IOException {
+    private static void copy(Path source, Path target, boolean salvage, LongConsumer copied) throws IOException {
         Path unfinished = target.resolveSibling("copy.new");
         Files.deleteIfExists(unfinished);
         try (FileChannel from = FileChannel.open(source);
@@ -157,9 +158,14 @@ public final class PartRestore implements AutoCloseable {
                         unfinished,
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            long position = 0;
-            for (long bytes; (bytes = from.transferTo(position, STEP_BYTES, to)) > 0; position += bytes) {
-                copied.accept(bytes);
+            if (salvage) {
+                UnreadablePages.copyReadable(from, to);
+                copied.accept(from.size());
+            } else {
+                long position = 0;
+                for (long bytes; (bytes = from.transferTo(position, STEP_BYTES, to)) > 0; position += bytes) {
+                    copied.accept(bytes);
+                }
             }
             Files.setLastModifiedTime(unfinished, Files.getLastModifiedTime(source));
             to.force(true);

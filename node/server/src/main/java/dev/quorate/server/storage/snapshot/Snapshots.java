@@ -90,7 +90,7 @@ public final class Snapshots {
         if (Files.isDirectory(folder)) {
             inBackground(() -> {
                 for (PartFolder part : PartFolder.allIn(folder)) {
-                    if (!part.isFinished()) {
+                    if (!part.isFinished() && part.hasOnlyFilesOfAPart()) {
                         LOG.info("deleting {}, which is an unfinished part of a snapshot", part.path());
                         part.delete();
                     }
@@ -136,7 +136,7 @@ public final class Snapshots {
             return;
         }
         PartFolder part = folderOf(name.snapshot());
-        if (part.isFinished()) {
+        if (part.isFinished() || !part.hasOnlyFilesOfAPart()) {
             throw new IOException("it has a snapshot of that name. Choose another name, or remove it with 'kvctl snapshot rm "
                     + name.snapshot() + "'");
         }
@@ -146,7 +146,7 @@ public final class Snapshots {
         DataDirectory.create(part.path());
         DiskLogFiles.syncDirectory(folder);
         DiskLogFiles.syncDirectory(disk.directory());
-        PartCopy copy = new PartCopy(name, part, tables, room, flushes);
+        PartCopy copy = new PartCopy(name, part, tables, disk, room, flushes);
         unfinished = copy;
         awaitedAtNanos = System.nanoTime();
         copy.start();
@@ -161,7 +161,7 @@ public final class Snapshots {
             throw new IOException("it has " + MOST + " snapshots, which is the limit. Remove one with 'kvctl snapshot rm'");
         }
         long neededBytes = tables.sizes().liveMainBytes();
-        long freeBytes = Math.max(0, disk.measure() - disk.reserveBytes() - room.missingSpareBytes());
+        long freeBytes = Math.max(0, disk.measure() - PartCopy.leastFreeBytes(disk) - room.missingSpareBytes());
         if (room.shortage() != null) {
             throw new IOException(room.shortage());
         }

@@ -28,6 +28,10 @@ class UnreadablePagesTest {
                 }
                 return channel.read(target, position);
             };
+            try (FileChannel copy = FileChannel.open(
+                    file.resolveSibling("copy"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                assertThat(UnreadablePages.copyReadable(disk, content.length, copy)).isEqualTo(PAGE);
+            }
             assertThat(UnreadablePages.replaceByZeros(disk, channel, content.length + 90))
                     .isEqualTo(PAGE + 90);
         }
@@ -35,6 +39,20 @@ class UnreadablePagesTest {
         Arrays.fill(content, 260 * PAGE, 261 * PAGE, (byte) 0);
         assertThat(Arrays.mismatch(Files.readAllBytes(file), Arrays.copyOf(content, content.length + 90)))
                 .isEqualTo(-1);
+        assertThat(Arrays.mismatch(Files.readAllBytes(file.resolveSibling("copy")), content)).isEqualTo(-1);
+    }
+
+    @Test
+    void aFileThatASnapshotSharesIsRepairedInACopy(@TempDir Path both) throws IOException {
+        Path run = Files.writeString(both.resolve("run"), "records");
+        Path linked = Files.createLink(both.resolve("linked"), run);
+
+        assertThat(UnreadablePages.replaceByZeros(run, 7)).isZero();
+        assertThat(Files.isSameFile(run, linked)).isTrue();
+        assertThat(UnreadablePages.replaceByZeros(run, 9)).isEqualTo(2);
+
+        assertThat(run).hasContent("records\0\0");
+        assertThat(linked).hasContent("records");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -131,9 +132,12 @@ class SnapshotsTest {
             write(1);
         }
 
-        EngineAccess.tablesOf(storage).endCopy();
-        await().until(() -> isRunning("pin"));
-        goOn.complete(null);
+        try {
+            EngineAccess.tablesOf(storage).endCopy();
+            await().until(() -> isRunning("pin"));
+        } finally {
+            goOn.complete(null);
+        }
 
         assertThat(restoredBatches(finish(name))).isGreaterThan(KEYS / 10);
     }
@@ -232,12 +236,13 @@ class SnapshotsTest {
                 .isEqualTo(part.bytes())
                 .isEqualTo(ownFiles(one) + runBytes)
                 .isEqualTo(EngineAccess.roomOf(storage).snapshotBytes()));
-        assertThat(call(() -> {
-                    EngineAccess.roomOf(storage).logBlocked(new IOException("No space left on device"));
-                    EngineAccess.roomOf(storage).look();
-                    return EngineAccess.roomOf(storage).shortage();
-                }))
-                .contains("Snapshots keep 1 MiB there: see 'kvctl snapshot ls'");
+        Headroom room = EngineAccess.roomOf(storage);
+        // The storage's own threads find that the log is not blocked.
+        await().untilAsserted(() -> {
+            room.logBlocked(new IOException("No space left on device"));
+            room.look();
+            assertThat(room.shortage()).contains("Snapshots keep 1 MiB there: see 'kvctl snapshot ls'");
+        });
     }
 
     private static long ownFiles(Part part) {
@@ -249,9 +254,11 @@ class SnapshotsTest {
         write(10);
         take("finished");
         awaitTaken(begin("crashed"));
+        Files.createDirectories(folder.resolve("live/snapshots/fetched/n1"));
         EngineAccess.halt(storage);
         storage = open("live", RunDisk.REAL);
-        assertThat(names()).containsExactly("finished");
+        assertThat(names()).containsExactly("fetched", "finished");
+        assertThat(call(() -> snapshots().remove("fetched"))).isTrue();
 
         PartName replaced = begin("replaced");
         awaitTaken(begin("abandoned"));
