@@ -261,6 +261,9 @@ public final class Router {
         if (request instanceof PeerRequest.ScanPage page) {
             return loopOf(page.first());
         }
+        if (request instanceof PeerRequest.StoreRecords page) {
+            return loopOf(page.place());
+        }
         if (request instanceof PeerRequest.Vouch vouch) {
             return loopOf(vouch.keys().get(0).hash());
         }

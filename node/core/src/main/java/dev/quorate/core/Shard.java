@@ -137,7 +137,7 @@ public final class Shard {
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy, throttle);
         this.links = new Links(replica, config.links(), ports.links(), throttle);
         this.erasure = new SpanErasure(replica, transfers, antiEntropy);
-        this.linkReceiver = new LinkReceiver(replica, side);
+        this.linkReceiver = new LinkReceiver(replica, side, throttle);
         this.collector = new Collector(
                 replica, config.clusterNumber(), links, throttle, config.scanRates(), this::onPeerRequest);
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());
@@ -371,6 +371,9 @@ public final class Shard {
                 || request instanceof PeerRequest.ScanPage && !node.time().isKnown()) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
+        }
+        if (request instanceof PeerRequest.StoreRecords) {
+            prepareStamps();
         }
         if (linkReceiver.onPeerRequest(request, timeout, answer)
                 || transfers.onPeerRequest(from, request, answer)

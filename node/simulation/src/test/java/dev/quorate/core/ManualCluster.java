@@ -182,7 +182,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
         this(first, Bucket.BlindWrites.OVERWRITE_SEEN, AntiEntropyConfig.disabled(), ReplicationConfig.DEFAULTS);
     }
 
-    ManualCluster(
+    public ManualCluster(
             RingState first,
             Bucket.BlindWrites blindWrites,
             AntiEntropyConfig antiEntropy,
@@ -258,6 +258,9 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
     protected boolean refuses(SimMessage message) {
         if (message.reply() instanceof PeerReply.RangeSynced synced) {
             return bytesOf(synced.records().stream().map(KeyedObject::object)) > largestMessage;
+        }
+        if (message.isRequest() && message.request() instanceof PeerRequest.StoreRecords page) {
+            return bytesOf(page.records().stream().map(KeyedObject::object)) > largestMessage;
         }
         if (message.reply() instanceof PeerReply.ForwardedGet get) {
             VersionedObject object = get.result().match(answer -> answer.object(), failure -> null);

@@ -96,7 +96,8 @@ class DamagedBlocksTest {
     private void writeToAAndB() {
         world.refuse(rounds(B, C)
                 .or(rounds(C, B))
-                .or(message -> message.request() instanceof PeerRequest.Replicate
+                .or(message -> (message.request() instanceof PeerRequest.Replicate
+                                || message.request() instanceof PeerRequest.StoreRecords)
                         && message.to().number() == C));
         world.call(B, PUT);
     }

@@ -47,6 +47,10 @@ public final class AntiEntropy {
     private static final double RECOVERY_SHARE = 0.25;
     private static final double REPAIR_SHARE = 0.1;
 
+    // Beside clients, the work of both nodes takes these shares of the time. Every node may lead a repair at once.
+    private static final double RECOVERY_TIME_SHARE = 0.2;
+    private static final double REPAIR_TIME_SHARE = 0.05;
+
     private final ExchangeSide side;
     private final LocalReplica local;
     private final NodeContext node;
@@ -78,7 +82,8 @@ public final class AntiEntropy {
             BackgroundThrottle throttle,
             Duration hintsBeginAfter,
             ToLongFunction<NodeId> hintBacklog) {
-        this.side = new ExchangeSide(local, new SharedTree(local), replicaSide, config, throttle);
+        this.side = new ExchangeSide(
+                local, new SharedTree(local), new SlotTurns(local, config.settle()), replicaSide, config, throttle);
         this.local = local;
         this.node = local.node();
         this.hintsBeginAfter = hintsBeginAfter;
@@ -91,7 +96,20 @@ public final class AntiEntropy {
                 BackgroundActivity.RECOVERY,
                 rates(config.recoveryKeysPerSecond(), RECOVERY_SHARE),
                 rates(config.recoveryBytesPerSecond(), RECOVERY_SHARE));
-        this.responder = new ExchangeResponder(local, side.tree());
+        AntiEntropyConfig usual = AntiEntropyConfig.DEFAULTS;
+        throttle.shareTime(
+                BackgroundActivity.REPAIR,
+                REPAIR_TIME_SHARE,
+                Math.max(
+                        (double) config.keysPerSecond() / usual.keysPerSecond(),
+                        (double) config.bytesPerSecond() / usual.bytesPerSecond()));
+        throttle.shareTime(
+                BackgroundActivity.RECOVERY,
+                RECOVERY_TIME_SHARE,
+                Math.max(
+                        (double) config.recoveryKeysPerSecond() / usual.recoveryKeysPerSecond(),
+                        (double) config.recoveryBytesPerSecond() / usual.recoveryBytesPerSecond()));
+        this.responder = new ExchangeResponder(side);
         this.scrub = new Scrub(side, this::repairSoon);
         Duration fine = side.config().interval().dividedBy(4);
         this.tick = fine.compareTo(LONGEST_TICK) < 0 ? fine : LONGEST_TICK;
@@ -180,6 +198,8 @@ public final class AntiEntropy {
             responder.compareLeaves(from, leaves, answer);
         } else if (request instanceof PeerRequest.SyncRange range) {
             responder.syncRange(from, range, answer);
+        } else if (request instanceof PeerRequest.StoreRecords page) {
+            responder.storeRecords(from, page, answer);
         } else {
             return false;
         }

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param enabled if false, there are no exchanges, and a node trusts an empty disk at its start
  * @param interval between two exchanges with one peer, varied by a tenth
- * @param settle between the two comparisons of one exchange, so that writes under way do not count as differences
+ * @param settle between the two comparisons of one exchange, so that writes under way do not count as differences; also after which the turn of a silent exchange lapses
  * @param retry after an exchange that was not completed
  * @param callTimeout of one message
  * @param sessions exchanges that this node leads at a time
@@ -39,9 +39,11 @@ public record AntiEntropyConfig(
             Duration.ofSeconds(1),
             Duration.ofSeconds(10),
             4,
-            50_000,
+            1_000_000,
             32L << 20,
-            Duration.ofDays(14));
+            Duration.ofDays(14),
+            200_000,
+            128L << 20);
 
     public AntiEntropyConfig {
         Check.argument(sessions > 0, "sessions %s is not positive", sessions);

@@ -9,8 +9,10 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.MerkleTree;
+import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -31,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One exchange with one peer, led by this node. It compares roots, then leaves, and leaves once more after a pause, so
  * that writes under way do not count as differences. Then it goes through the ranges that still differ, page by page:
- * records that this node lacks are merged here, and those that the peer lacks are sent to it. Confined to the event
- * loop.
+ * records that this node lacks are merged here, and those that the peer lacks are sent to it. A slot that another exchange
+ * is reading waits for {@link SlotTurns its turn}. Confined to the event loop.
  *
- * <p>While this node is recovering, reads wait for the exchange. So there is no pause and no second comparison, several
+ * <p>While this node is recovering, reads wait for the exchange. So there is no pause and no second comparison, more
  * slots are exchanged at a time, and a slot that the exchange with another peer has completed meanwhile is only
  * compared.
  */
@@ -64,9 +67,6 @@ final class Exchange {
         void ended(Completeness outcome, String why);
     }
 
-    /** When the leaves of a slot were last compared, and this node's root of it at that time. */
-    private record SlotComparison(MerkleTree.Root root, long atNanos) {}
-
     private static final int LEAVES_PER_MESSAGE = 4096;
 
     /**
@@ -77,7 +77,19 @@ final class Exchange {
 
     private static final int RECORDS_AT_A_TIME = 4096;
 
+    /** A repair reads so many slots of a page or more at a time, so that it does not wait for a sync and a round trip after every page. */
+    private static final int LARGE_REPAIRS_AT_A_TIME = 4;
+
+    /** Reading and correcting a leaf costs about as much as comparing that many consecutive keys. */
+    private static final int KEYS_OF_A_LEAF = 32;
+
     private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
+
+    /** A recovery finds out without a message whether it has the turn. */
+    private static final Duration RECOVERY_TURN_PAUSE = Duration.ofMillis(10);
+
+    /** A repair asks the peer about each waiting slot, so its pauses grow up to this multiple of the first. */
+    private static final int LONGEST_TURN_PAUSE = 8;
 
     // Also for its slots and pages.
     final ExchangeSide side;
@@ -100,7 +112,12 @@ final class Exchange {
     // By slot, the epoch of its row when the exchange began. Contains the slots that a recovering node need not compare
     // with this peer again.
     private final SortedMap<Integer, Long> counts = new TreeMap<>();
-    private final SortedMap<Integer, SlotComparison> compared = new TreeMap<>();
+    // By slot, this node's root when its leaves were last compared.
+    private final SortedMap<Integer, MerkleTree.Root> compared = new TreeMap<>();
+    private final SortedSet<Integer> postponed = new TreeSet<>();
+    private long hadTurnAtNanos;
+    private int turnPauses;
+    private boolean peerHasClients;
 
     private boolean anyIncomplete;
 
@@ -142,6 +159,9 @@ final class Exchange {
     void cancel() {
         ended = true;
         window.close();
+        if (copy == null) {
+            side.turns().ended(peer);
+        }
     }
 
     boolean hasEnded() {
@@ -158,6 +178,9 @@ final class Exchange {
     }
 
     void begin() {
+        if (activity == BackgroundActivity.RECOVERY) {
+            side.turns().recoveryBegan(peer);
+        }
         List<SlotRoot> roots = new ArrayList<>(slots.size());
         for (int slot : slots) {
             if (local.recovering().countsFrom(slot, peer)) {
@@ -191,8 +214,12 @@ final class Exchange {
     }
 
     private void compareLeaves(int slot, Runnable done) {
+        compareLeaves(slot, null, done);
+    }
+
+    private void compareLeaves(int slot, @Nullable Runnable ifTaken, Runnable done) {
         MerkleTree.Root root = local.root(slot);
-        compareLeaves(slot, side.firstLeaf(slot), new TreeMap<>(), found -> {
+        compareLeaves(slot, side.firstLeaf(slot), new TreeMap<>(), ifTaken, found -> {
             SortedMap<Integer, Integer> before = differing.remove(slot);
             if (before != null) {
                 found.keySet().retainAll(before.keySet());
@@ -201,15 +228,22 @@ final class Exchange {
                 slotDone(slot, List.of());
             } else {
                 differing.put(slot, found);
-                compared.put(slot, new SlotComparison(root, node.clock().nanos()));
+                compared.put(slot, root);
             }
             done.run();
         });
     }
 
-    /** @param then receives the leaves of the slot that differ now, with the number of records that may differ */
+    /**
+     * @param ifTaken runs if the peer gives the turn to another exchange; null if this one does not ask for it
+     * @param then receives the leaves of the slot that differ now, with the number of records that may differ
+     */
     void compareLeaves(
-            int slot, int from, SortedMap<Integer, Integer> found, Consumer<SortedMap<Integer, Integer>> then) {
+            int slot,
+            int from,
+            SortedMap<Integer, Integer> found,
+            @Nullable Runnable ifTaken,
+            Consumer<SortedMap<Integer, Integer>> then) {
         if (!local.ownership().isInRange(slot)) {
             end(Completeness.INCOMPLETE, "the slots were split");
             return;
@@ -217,7 +251,11 @@ final class Exchange {
         int end = Math.min(side.endLeaf(slot), from + LEAVES_PER_MESSAGE);
         List<LeafHash> mine = side.tree().leaves(peer, from, end);
         progress.leavesCompared();
-        call(new PeerRequest.CompareLeaves(from, end, mine), reply -> {
+        call(new PeerRequest.CompareLeaves(from, end, mine, ifTaken != null), reply -> {
+            if (ifTaken != null && reply.refusal() == PeerReply.Refusal.NOT_READY) {
+                ifTaken.run();
+                return;
+            }
             if (!(reply instanceof PeerReply.LeavesCompared compared)) {
                 incomplete(reply);
                 return;
@@ -226,7 +264,7 @@ final class Exchange {
                 found.put(theirs.leaf(), Math.max(theirs.count(), local.tree().count(theirs.leaf())));
             }
             if (end < side.endLeaf(slot)) {
-                compareLeaves(slot, end, found, then);
+                compareLeaves(slot, end, found, ifTaken, then);
             } else {
                 then.accept(found);
             }
@@ -244,7 +282,13 @@ final class Exchange {
 
     private void syncSlots() {
         differing.values().forEach(leaves -> leaves.values().forEach(progress::expect));
-        List<Integer> inTurn = new ArrayList<>(differing.keySet());
+        hadTurnAtNanos = node.clock().nanos();
+        syncSlots(differing.keySet());
+    }
+
+    private void syncSlots(Collection<Integer> all) {
+        List<Integer> inTurn = new ArrayList<>(all);
+        postponed.clear();
         if (!order.isRecovering()) {
             // One difference in a large group compares its whole leaf, and a busy group differs in every exchange.
             // The repair of other keys does not wait for that.
@@ -260,42 +304,64 @@ final class Exchange {
 
     private void syncSlot(int slot, Runnable done) {
         SortedMap<Integer, Integer> leaves = differing.getOrDefault(slot, new TreeMap<>());
-        List<Integer> uncounted = copy != null || order.isRecovering()
-                ? List.of()
-                : side.tree().withUnknownShares(peer, slot, leaves.keySet());
-        if (uncounted.isEmpty() && !isOutdated(slot)) {
+        if (copy != null) {
             new SlotSync(this, slot, leaves, done).nextRange();
+            return;
+        }
+        Runnable leave = () -> {
+            side.turns().release(slot, peer);
+            done.run();
+        };
+        Runnable postpone = () -> {
+            side.turns().countPostponed();
+            postponed.add(slot);
+            leave.run();
+        };
+        // Exchanges that fail again and again must not keep this one from the slot for ever.
+        boolean waits =
+                node.clock().nanos() - hadTurnAtNanos < side.config().interval().toNanos();
+        boolean hasTurn = order.isRecovering()
+                ? side.turns().recover(slot, peer)
+                : side.turns().ask(slot, peer);
+        if (waits && !hasTurn) {
+            postpone.run();
+        } else if (!order.isRecovering()) {
+            // Its turn may come hours after the comparison, and hints or other exchanges may have removed differences.
+            countShares(
+                    side.tree().withUnknownShares(peer, slot, leaves.keySet()).iterator(),
+                    () -> compareAndSync(slot, leaves, waits ? postpone : null, leave));
+        } else if (local.root(slot).equals(compared.get(slot))) {
+            read(slot, leaves, leave);
         } else {
-            countShares(uncounted.iterator(), () -> compareAndSync(slot, leaves, done));
+            compareAndSync(slot, leaves, null, leave);
         }
     }
 
-    /** Whether hints, or an exchange with another peer, may have removed differences since the slot was compared. Its turn may come hours later. */
-    private boolean isOutdated(int slot) {
-        SlotComparison last = compared.get(slot);
-        if (last == null || copy != null) {
-            return false;
-        }
-        return order.isRecovering()
-                ? !local.root(slot).equals(last.root)
-                : node.clock().nanos() - last.atNanos > side.config().settle().toNanos();
+    private void read(int slot, SortedMap<Integer, Integer> leaves, Runnable done) {
+        new SlotSync(this, slot, leaves, () -> {
+                    hadTurnAtNanos = node.clock().nanos();
+                    turnPauses = 0;
+                    done.run();
+                })
+                .nextRange();
     }
 
     /** After a start, every leaf with a key of a narrow bucket differs (rules.md A20). Reading those keys spares both nodes reading all others. */
     private void countShares(Iterator<Integer> leaves, Runnable then) {
         if (leaves.hasNext()) {
+            long beganNanos = node.clock().nanos();
             local.rebuild()
                     .countNarrow(
                             leaves.next(),
-                            result -> pauseAfter(
-                                    SlotSync.KEYS_OF_A_LEAF + result.records(), 0, () -> countShares(leaves, then)));
+                            result -> pauseAfterLeaf(result.records(), beganNanos, () -> countShares(leaves, then)));
         } else {
             then.run();
         }
     }
 
-    private void compareAndSync(int slot, SortedMap<Integer, Integer> leaves, Runnable done) {
-        compareLeaves(slot, () -> {
+    private void compareAndSync(
+            int slot, SortedMap<Integer, Integer> leaves, @Nullable Runnable ifTaken, Runnable done) {
+        compareLeaves(slot, ifTaken, () -> {
             SortedMap<Integer, Integer> left = differing.getOrDefault(slot, new TreeMap<>());
             leaves.forEach((leaf, keys) -> {
                 if (!left.containsKey(leaf)) {
@@ -303,16 +369,34 @@ final class Exchange {
                 }
             });
             if (left.isEmpty()) {
+                hadTurnAtNanos = node.clock().nanos();
                 done.run();
+            } else if (ifTaken != null && !side.turns().confirm(slot, peer)) {
+                ifTaken.run();
             } else {
-                new SlotSync(this, slot, left, done).nextRange();
+                read(slot, left, done);
             }
         });
     }
 
     private void allSynced() {
 
-        end(anyIncomplete ? Completeness.INCOMPLETE : Completeness.COMPLETE, problems.text());
+        if (postponed.isEmpty()) {
+            end(anyIncomplete ? Completeness.INCOMPLETE : Completeness.COMPLETE, problems.text());
+            return;
+        }
+        if (!order.isRecovering() && local.recovering().count() > 0) {
+            // The recovery may need this peer, or the place of this exchange among the sessions.
+            end(Completeness.INCOMPLETE, "another exchange is reading the slots that differ");
+            return;
+        }
+        turnPauses = Math.min(turnPauses + 1, LONGEST_TURN_PAUSE);
+        node.timers()
+                .after(
+                        order.isRecovering()
+                                ? RECOVERY_TURN_PAUSE
+                                : side.config().settle().multipliedBy(turnPauses),
+                        () -> syncSlots(postponed));
     }
 
     void slotIncomplete() {
@@ -370,9 +454,28 @@ final class Exchange {
         });
     }
 
+    /** The limits of the next page. */
+    Storage.ScanBudget page() {
+        return side.page(peerHasClients);
+    }
+
+    /** Whether this node may well have the later versions. One that recovers or grows fetches what its peer has in any case. */
+    boolean mayKeepBack() {
+        return side.sendsPages() && (copy == null ? !order.isRecovering() : copy.moveAttempt() != null);
+    }
+
+    void pauseAfterPage(int keys, long bytes, Strain ofBoth, Runnable then) {
+        peerHasClients = ofBoth.clientsPercent() > 0;
+        pauseAfter(keys, bytes, ofBoth, then);
+    }
+
+    void pauseAfterLeaf(int records, long beganNanos, Runnable then) {
+        pauseAfter(KEYS_OF_A_LEAF + records, 0, side.throttle().strainSince(beganNanos), then);
+    }
+
     /** Continues when the throttle allows it, and only after other work had a turn on the loop. */
-    void pauseAfter(int keys, long bytes, Runnable then) {
-        side.throttle().after(activity, keys, bytes, () -> {
+    void pauseAfter(int keys, long bytes, Strain strain, Runnable then) {
+        side.throttle().afterPage(activity, keys, bytes, strain, () -> {
             if (!ended) {
                 then.run();
             }
@@ -397,6 +500,7 @@ final class Exchange {
         private final Runnable then;
         private int slots;
         private int records;
+        private boolean advancing;
         private boolean over;
 
         Lanes(Collection<Integer> slots, BiConsumer<Integer, Runnable> work, Runnable then) {
@@ -406,6 +510,11 @@ final class Exchange {
         }
 
         void advance() {
+            if (advancing) {
+                // A slot has ended at once. Thousands of those in a row would overflow the stack.
+                return;
+            }
+            advancing = true;
             while (!ended && !waiting.isEmpty() && fits(recordsAtOnce(waiting.peek()))) {
                 int slot = waiting.remove();
                 int expected = recordsAtOnce(slot);
@@ -417,6 +526,7 @@ final class Exchange {
                     advance();
                 });
             }
+            advancing = false;
             if (!ended && !over && waiting.isEmpty() && slots == 0) {
                 over = true;
                 then.run();
@@ -424,17 +534,22 @@ final class Exchange {
         }
 
         private boolean fits(int expected) {
-            return slots == 0
-                    || order.isRecovering() && slots < SLOTS_AT_A_TIME && records + expected <= RECORDS_AT_A_TIME;
+            if (slots == 0) {
+                return true;
+            }
+            return order.isRecovering()
+                    ? slots < SLOTS_AT_A_TIME && records + expected <= RECORDS_AT_A_TIME
+                    : slots < LARGE_REPAIRS_AT_A_TIME
+                            && records + expected == (slots + 1) * ExchangeSide.PAGE.maxEntries();
         }
 
         /** The approximate number of records in one answer; 0 before leaves were compared. */
         private int recordsAtOnce(int slot) {
             int expected = 0;
             for (int differ : differing.getOrDefault(slot, new TreeMap<>()).values()) {
-                expected += Math.min(differ, SlotSync.PAGE.maxEntries());
+                expected += Math.min(differ, ExchangeSide.PAGE.maxEntries());
             }
-            return Math.min(expected, SlotSync.PAGE.maxEntries());
+            return Math.min(expected, ExchangeSide.PAGE.maxEntries());
         }
     }
 }

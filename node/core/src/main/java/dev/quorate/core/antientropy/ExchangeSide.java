@@ -1,22 +1,26 @@
 package dev.quorate.core.antientropy;
 
-import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.peer.Compared;
-import dev.quorate.core.peer.PeerReply;
-import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.MerkleTree;
-import java.util.function.Consumer;
+import dev.quorate.core.storage.Storage;
 
 /** This node's side of all its exchanges: the leaves that it shows, and how records enter and leave. Confined to the event loop. */
 record ExchangeSide(
         LocalReplica local,
         SharedTree tree,
+        SlotTurns turns,
         ReplicaSide replicaSide,
         AntiEntropyConfig config,
         BackgroundThrottle throttle) {
+    /** Limit for the records read for one message, and approximately for the bytes in it. */
+    static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
+
+    /** The same if either node has clients, which wait while the loop handles a page and while the log syncs it. */
+    private static final Storage.ScanBudget SHORT_PAGE =
+            new Storage.ScanBudget(BackgroundThrottle.SHORT_PAGE_KEYS, 64 << 10);
 
     int firstLeaf(int slot) {
         return MerkleTree.firstLeaf(slot, local.node().table().log2Slots());
@@ -26,12 +30,12 @@ record ExchangeSide(
         return MerkleTree.endLeaf(slot, local.node().table().log2Slots());
     }
 
-    /** Merges an object into this node's record, and answers as it would answer a peer. */
-    void merge(Compared.KeyedObject record, KeyHash hash, long asOf, Consumer<PeerReply> answer) {
-        if (local.range().contains(hash)) {
-            replicaSide.replicate(PeerRequest.Replicate.exchanged(record, asOf), hash, answer);
-        } else {
-            answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_OWNER));
-        }
+    Storage.ScanBudget page(boolean peerHasClients) {
+        return peerHasClients || throttle.wantsShortPages() ? SHORT_PAGE : PAGE;
+    }
+
+    /** Whether every member takes a {@link PeerRequest.StoreRecords}. */
+    boolean sendsPages() {
+        return local.node().ring().state().allows(Feature.RECORD_PAGES);
     }
 }

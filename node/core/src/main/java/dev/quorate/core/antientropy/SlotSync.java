@@ -3,24 +3,18 @@ package dev.quorate.core.antientropy;
 import dev.quorate.core.antientropy.Exchange.Completeness;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.peer.Compared.KeyDigest;
-import dev.quorate.core.peer.PeerReply;
-import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.MerkleTree;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,12 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of an {@link Exchange} that goes through the differing ranges of one slot, page by page. */
 final class SlotSync {
-    /** Limit for this node's records in one message. */
-    static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
-
-    /** Reading and correcting a leaf costs about as much as comparing that many consecutive keys. */
-    static final int KEYS_OF_A_LEAF = 32;
-
     private final Exchange exchange;
     private final LocalReplica local;
     private final NodeContext node;
@@ -44,6 +32,7 @@ final class SlotSync {
     private final Deque<HashRange> ranges;
     private final Set<Integer> explained = new HashSet<>();
     private final List<HashRange> lacking = new ArrayList<>();
+    private @Nullable KeyHash emptyAtPeerTo;
     private boolean incomplete;
 
     SlotSync(Exchange exchange, int slot, SortedMap<Integer, Integer> leaves, Runnable done) {
@@ -63,7 +52,7 @@ final class SlotSync {
     void nextRange() {
         HashRange next = ranges.poll();
         if (next != null) {
-            page(next);
+            page(next, exchange.mayKeepBack());
             return;
         }
         List<Integer> unexplained = new ArrayList<>();
@@ -77,7 +66,7 @@ final class SlotSync {
             return;
         }
         // Most are explained by records that another exchange, a hint or a write has brought meanwhile.
-        exchange.compareLeaves(slot, exchange.side.firstLeaf(slot), new TreeMap<>(), found -> {
+        exchange.compareLeaves(slot, exchange.side.firstLeaf(slot), new TreeMap<>(), null, found -> {
             unexplained.retainAll(found.keySet());
             rebuild(unexplained, 0);
         });
@@ -97,67 +86,53 @@ final class SlotSync {
             done.run();
             return;
         }
+        long beganNanos = node.clock().nanos();
         local.rebuild().rebuild(unexplained.get(index), result -> {
             if (result.outcome() == LeafRebuild.LeafState.CORRECTED) {
                 exchange.progress().leafCorrected();
             }
             // The records that were read count for the rate like compared ones; there are thousands of leaves if a
             // whole slot is wrong.
-            exchange.pauseAfter(KEYS_OF_A_LEAF + result.records(), 0, () -> rebuild(unexplained, index + 1));
+            exchange.pauseAfterLeaf(result.records(), beganNanos, () -> rebuild(unexplained, index + 1));
         });
     }
 
-    private void page(HashRange range) {
-        long asOf = node.asOf();
-        Watched.whenComplete(node.storage().scan(Table.DATA, range.keys(), PAGE), node.loop(), (page, failure) -> {
-            if (failure != null || page == null) {
-                exchange.end(Completeness.INCOMPLETE, "this node's records cannot be read");
-            } else if (!exchange.hasEnded()) {
-                exchange.window.enter(() -> ask(range, page, asOf));
-            }
-        });
+    private void page(HashRange range, boolean mayKeepBack) {
+        exchange.side.turns().renew(slot, node.self(), exchange.peer());
+        PageSync sync = new PageSync(exchange, this, range, node.asOf());
+        long beganNanos = node.clock().nanos();
+        Watched.whenComplete(
+                node.storage().scan(Table.DATA, range.keys(), exchange.page()), node.loop(), (page, failure) -> {
+                    if (failure != null || page == null) {
+                        exchange.end(Completeness.INCOMPLETE, "this node's records cannot be read");
+                    } else if (!exchange.hasEnded()) {
+                        Strain reading = exchange.side.throttle().strainSince(beganNanos);
+                        exchange.window.enter(() -> sync.begin(page, reading, mayKeepBack));
+                    }
+                });
     }
 
-    private void ask(HashRange range, Storage.Page page, long asOf) {
-        KeyHash last = page.resumeAfter() == null ? range.last() : KeyHash.fromBytes(page.resumeAfter());
-        List<KeyDigest> held = new ArrayList<>(page.entries().size());
-        Map<KeyHash, StoredRecord> records = new HashMap<>();
-        for (Storage.Entry entry : page.entries()) {
-            KeyHash hash = KeyHash.fromBytes(entry.key());
-            StoredRecord record = local.records().decode(entry);
-            // A damaged record is left out, so that the peer sends its own. The receiver of a slot has none, so the
-            // record has to be replaced first.
-            if (record == null && copy != null) {
-                incomplete("a damaged record is being replaced");
-                copy.damaged(MerkleTree.leafOf(hash));
-            }
-            if (record != null && local.lifetimes().isWithheld(record.key(), record.object())) {
-                explained(hash);
-            } else if (record != null && local.ownership().mayHold(exchange.peer(), record.key(), hash)) {
-                held.add(new KeyDigest(hash, local.tree().digest(hash, record.object())));
-                records.put(hash, record);
-            }
-        }
-        exchange.call(new PeerRequest.SyncRange(range.first(), last, held), reply -> {
-            if (reply instanceof PeerReply.RangeSynced synced) {
-                exchange.notBusy();
-                new PageSync(exchange, this, range, records, synced, asOf).begin();
-            } else if (reply.refusal() == PeerReply.Refusal.OVERLOADED) {
-                exchange.whenLessBusy("the peer's storage is overloaded", () -> ask(range, page, asOf));
-            } else if (reply.refusal() == PeerReply.Refusal.RECORD_TOO_LARGE) {
-                exchange.window.leave(0);
-                narrow(range);
-            } else {
-                exchange.incomplete(reply);
-            }
-        });
+    /** This time the peer sends each of its versions that differs. */
+    void compareAgain(HashRange range) {
+        emptyAtPeerTo = null;
+        page(range, false);
+    }
+
+    /** @param last up to which the peer has said that it holds nothing, from the page that it has just answered on; null if it has not */
+    void emptyAtPeerTo(@Nullable KeyHash last) {
+        emptyAtPeerTo = last;
+    }
+
+    /** Whether the next page, which ends with that hash, needs no comparison. What the peer has stored meanwhile came after the exchange began. */
+    boolean isEmptyAtPeer(KeyHash last) {
+        return emptyAtPeerTo != null && last.compareTo(emptyAtPeerTo) <= 0 && exchange.side.sendsPages();
     }
 
     /**
      * The answer does not fit into one message. Answers for halves of the range do, except for the record that is
      * too large by itself.
      */
-    private void narrow(HashRange range) {
+    void narrow(HashRange range) {
         KeyHash middle = range.middle(!local.keyspace().groupedIds().isEmpty());
         if (middle == null) {
             lacks(range);
@@ -166,7 +141,7 @@ final class SlotSync {
             ranges.addFirst(range.until(middle));
         }
         // The peer has read a page for nothing.
-        exchange.pauseAfter(0, PAGE.maxBytes(), this::nextRange);
+        exchange.pauseAfter(0, ExchangeSide.PAGE.maxBytes(), Strain.NONE, this::nextRange);
     }
 
     /** The peer has a record in this range that this node cannot store. */
@@ -186,8 +161,7 @@ final class SlotSync {
         explained.add(MerkleTree.leafOf(hash));
     }
 
-    void covered(HashRange range, KeyHash coveredTo, int keys, long bytes) {
-        exchange.progress().compared(keys);
+    void covered(HashRange range, KeyHash coveredTo, int keys) {
         KeyHash end = coveredTo.compareTo(range.last()) >= 0 ? range.last() : coveredTo;
         boolean whole = end.equals(range.last());
         if (copy != null && copy.everyKey()) {
@@ -195,13 +169,11 @@ final class SlotSync {
         } else {
             leavesPassed(range.first(), end, whole);
         }
-        exchange.pauseAfter(keys, bytes, () -> {
-            if (whole) {
-                nextRange();
-            } else {
-                page(range.after(end));
-            }
-        });
+        if (whole) {
+            nextRange();
+        } else {
+            page(range.after(end), exchange.mayKeepBack());
+        }
     }
 
     private void leavesPassed(KeyHash from, KeyHash to, boolean whole) {

@@ -11,6 +11,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.RateRange;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.LeafSums;
@@ -210,20 +211,20 @@ final class ComparisonRun {
             }
             int read = page.entries().size();
             if (held.isEmpty()) {
-                mark(sizes, read);
+                mark(sizes, read, Strain.NONE);
                 return;
             }
             remote.call(new PeerRequest.SyncRange(range.first(), last, held, true), reply -> {
                 if (reply instanceof PeerReply.RangeSynced synced) {
                     sizes.keySet().retainAll(new TreeSet<>(synced.wanted()));
-                    mark(sizes, read);
+                    mark(sizes, read, synced.strain());
                 } else {
                     refused(reply);
                 }
             });
         }
 
-        private void mark(SortedMap<KeyHash, Integer> sizes, int read) {
+        private void mark(SortedMap<KeyHash, Integer> sizes, int read, Strain ofPeer) {
             if (!sizes.isEmpty()) {
                 // Also on a disk that is nearly full: these marks are few, and go again.
                 if (node.storage().refusal(Storage.WriteKind.BACKGROUND_DELETE) != null) {
@@ -241,6 +242,7 @@ final class ComparisonRun {
                             BackgroundActivity.LINK_COMPARISON,
                             read,
                             node.clock().nanos(),
+                            ofPeer,
                             this::nextPage);
         }
 

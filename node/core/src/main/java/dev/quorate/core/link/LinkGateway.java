@@ -11,6 +11,7 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.storage.LeafSums;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,15 +96,14 @@ public final class LinkGateway {
                 KeyDigest::hash,
                 part -> new PeerRequest.SyncRange(
                         part.get(0).hash(), part.get(part.size() - 1).hash(), part, true));
-        askAll(
-                parts,
-                PeerReply.RangeSynced.class,
-                timeout,
-                answer,
-                replies -> new PeerReply.RangeSynced(
-                        List.of(),
-                        replies.flatMap(reply -> reply.wanted().stream()).toList(),
-                        range.last()));
+        askAll(parts, PeerReply.RangeSynced.class, timeout, answer, replies -> joined(replies.toList(), range.last()));
+    }
+
+    private static PeerReply joined(List<PeerReply.RangeSynced> parts, KeyHash last) {
+        return PeerReply.RangeSynced.wanting(
+                parts.stream().flatMap(part -> part.wanted().stream()).toList(),
+                last,
+                parts.stream().map(PeerReply.RangeSynced::strain).reduce(Strain.NONE, Strain::plus));
     }
 
     private <T> SortedMap<Integer, PeerRequest> bySlot(

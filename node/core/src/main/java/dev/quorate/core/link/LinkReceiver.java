@@ -13,6 +13,7 @@ import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Growth;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.MerkleTree;
@@ -29,8 +30,10 @@ public final class LinkReceiver {
     private final LocalReplica local;
     private final NodeContext node;
     private final ReplicaSide side;
+    private final BackgroundThrottle throttle;
 
-    public LinkReceiver(LocalReplica local, ReplicaSide side) {
+    public LinkReceiver(LocalReplica local, ReplicaSide side, BackgroundThrottle throttle) {
+        this.throttle = throttle;
         this.local = local;
         this.node = local.node();
         this.side = side;
@@ -162,13 +165,15 @@ public final class LinkReceiver {
             }
         }
         List<KeyHash> wanted = new ArrayList<>();
+        long beganNanos = node.clock().nanos();
         // The other cluster does not send what this node says it has, so no crash may undo that (rules.md A4).
         findDiffering(
                 range.held().iterator(),
                 wanted,
                 () -> Watched.whenComplete(node.storage().barrier(), node.loop(), (durable, failure) -> {
                     if (failure == null) {
-                        answer.accept(new PeerReply.RangeSynced(List.of(), wanted, range.last()));
+                        answer.accept(
+                                PeerReply.RangeSynced.wanting(wanted, range.last(), throttle.strainSince(beganNanos)));
                     }
                 }));
     }

@@ -13,6 +13,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.runtime.ClusterClock.ClockReading;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.VersionedObject;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The answer of another node. */
@@ -201,8 +203,30 @@ public sealed interface PeerReply {
      * @param records that the sender lacks or has in another version
      * @param wanted records that the receiver lacks or cannot read
      * @param coveredTo the last key hash that this answer covers; the sender asks again for the rest of the range
+     * @param emptyTo the receiver holds nothing from the start of the range to this hash, which may lie beyond its end; null if it does not say
+     * @param keptBack whether the receiver holds earlier versions of some wanted records, and has not sent them
      */
-    record RangeSynced(List<KeyedObject> records, List<KeyHash> wanted, KeyHash coveredTo) implements PeerReply {}
+    record RangeSynced(
+            List<KeyedObject> records,
+            List<KeyHash> wanted,
+            KeyHash coveredTo,
+            @Nullable KeyHash emptyTo,
+            boolean keptBack,
+            Strain strain)
+            implements PeerReply {
+        /** For a linked cluster, which gets no records. */
+        public static RangeSynced wanting(List<KeyHash> wanted, KeyHash coveredTo, Strain strain) {
+            return new RangeSynced(List.of(), wanted, coveredTo, null, false, strain);
+        }
+    }
+
+    /**
+     * To {@link PeerRequest.StoreRecords}: all records but the refused ones are merged, durably.
+     *
+     * @param refused by the position of the record; never changed
+     * @param holdsOther false unless it was asked for
+     */
+    record RecordsStored(SortedMap<Integer, Refusal> refused, boolean holdsOther, Strain strain) implements PeerReply {}
 
     /**
      * To {@link PeerRequest.PrepareRing}: the promise is durable.

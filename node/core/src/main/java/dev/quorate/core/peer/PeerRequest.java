@@ -175,8 +175,14 @@ public sealed interface PeerRequest {
     /**
      * Return the leaves from {@code firstLeaf} to before {@code endLeaf} that differ on the receiver. Leaves that are
      * not listed are empty.
+     *
+     * @param takesTurn the sender will read the leaves that differ. The receiver refuses as NOT_READY if another exchange reads their slot
      */
-    record CompareLeaves(int firstLeaf, int endLeaf, List<LeafHash> leaves) implements PeerRequest {}
+    record CompareLeaves(int firstLeaf, int endLeaf, List<LeafHash> leaves, boolean takesTurn) implements PeerRequest {
+        public CompareLeaves(int firstLeaf, int endLeaf, List<LeafHash> leaves) {
+            this(firstLeaf, endLeaf, leaves, false);
+        }
+    }
 
     /**
      * Send the records from {@code first} to {@code last} that the sender lacks or has in another version, and name
@@ -184,10 +190,50 @@ public sealed interface PeerRequest {
      *
      * @param held all records of the sender in the range, ascending
      * @param hashesOnly for a linked cluster: send no records, and name those of {@code held} that the receiver lacks or has in another version
+     * @param writtenSeconds for each of {@code held}, the second of its latest write; or empty. The receiver asks for a later record in place of sending its own
+     * @param shortPage the sender has clients, which a long answer would hold up
      */
-    record SyncRange(KeyHash first, KeyHash last, List<KeyDigest> held, boolean hashesOnly) implements PeerRequest {
+    record SyncRange(
+            KeyHash first,
+            KeyHash last,
+            List<KeyDigest> held,
+            boolean hashesOnly,
+            List<Integer> writtenSeconds,
+            boolean shortPage)
+            implements PeerRequest {
+        public SyncRange(KeyHash first, KeyHash last, List<KeyDigest> held, boolean hashesOnly) {
+            this(first, last, held, hashesOnly, List.of(), false);
+        }
+
         public SyncRange(KeyHash first, KeyHash last, List<KeyDigest> held) {
             this(first, last, held, false);
+        }
+    }
+
+    /**
+     * Merge each of these records as {@link Replicate#exchanged} does, and answer when all are durable.
+     *
+     * @param place any hash in the slot of the records
+     * @param compare say whether any merged record differs from the one that was sent
+     */
+    record StoreRecords(
+            KeyHash place,
+            List<Compared.KeyedObject> records,
+            @Nullable MoveAttempt moveAttempt,
+            long asOf,
+            boolean compare)
+            implements PeerRequest {
+        @Override
+        public long valueBytes() {
+            return records.stream()
+                    .mapToLong(record -> record.object().valueBytes())
+                    .sum();
+        }
+
+        /** The request that asks the same for one of the records. */
+        public Replicate single(Compared.KeyedObject record) {
+            Replicate single = Replicate.exchanged(record, asOf);
+            return moveAttempt == null ? single : single.within(moveAttempt);
         }
     }
 

@@ -55,6 +55,8 @@ public enum Feature {
     SCALABLE_COLLECTION(9),
     /** The items of a set name the call that added them, and a repetition voids those of its earlier attempts. */
     REPETITION_MARKS(9),
+    /** Exchanges and moves send their records to a peer in pages, and not in a request each. */
+    RECORD_PAGES(9),
     /** The cluster replaces members that stay down, members can be vacant, and nodes announce whether they recover or fill up. */
     VACANCIES(9);
 

@@ -25,6 +25,16 @@ public final class BackgroundThrottle {
     static final int BUSY_OPERATIONS_PER_SECOND = 4_000;
     static final int BUSY_QUEUE_PERCENT = 50;
 
+    // Work that moves records delays a client at any load. So it begins to rest at rates that are no pressure yet.
+    static final int FEW_OPERATIONS_PER_SECOND = 50;
+    static final int STEADY_OPERATIONS_PER_SECOND = 500;
+
+    /** Rests leave an activity 5,000 keys a second, also if a slow disk or a pause of the process made a page seem expensive. */
+    static final long LONGEST_REST_NANOS_PER_KEY = 200_000;
+
+    /** The records that one step should handle beside clients. Merging them takes about as long as a sync of the log. */
+    public static final int SHORT_PAGE_KEYS = 128;
+
     /** Shorter delays add up until they are worth a sleep of the loop. */
     static final Duration SHORTEST_DELAY = Duration.ofMillis(5);
 
@@ -44,6 +54,7 @@ public final class BackgroundThrottle {
         final Metrics.Counter delayNanos;
         RateRange keys = RateRange.UNLIMITED;
         RateRange bytes = RateRange.UNLIMITED;
+        double timeShare = 1;
         long paidAtNanos;
 
         ActivityBudget(Metrics.Counter delayNanos, long nowNanos) {
@@ -95,22 +106,72 @@ public final class BackgroundThrottle {
         budget(activity).bytes = bytesPerSecond;
     }
 
+    /**
+     * Sets the share of the time that the steps of an activity may take beside clients. Until then, it does not rest.
+     *
+     * @param usualShare at the default rates
+     * @param raisedBy how many times its default the activity's rate is. An operator who raises a rate wants the work to end sooner, also under load
+     */
+    public void shareTime(BackgroundActivity activity, double usualShare, double raisedBy) {
+        budget(activity).timeShare = Math.min(1, usualShare * Math.max(1, raisedBy));
+    }
+
     /** Runs the next step once this much work is paid for. All tasks of the activity share its rate. */
     public void after(BackgroundActivity activity, int keys, long bytes, Runnable next) {
         charge(activity, keys, bytes);
+        whenPaid(activity, next);
+    }
+
+    /** Like {@link #after}, for work that also falls on a peer. The busier loop sets the rate, and the activity rests if either has clients. */
+    public void afterPage(BackgroundActivity activity, int keys, long bytes, Strain ofBoth, Runnable next) {
+        pay(activity, Math.max(costNanos(activity, keys, bytes, ofBoth), restNanos(activity, keys, ofBoth)));
+        whenPaid(activity, next);
+    }
+
+    private void whenPaid(BackgroundActivity activity, Runnable next) {
         Duration delay = timeUntil(budget(activity).paidAtNanos);
         delay(activity, delay.compareTo(SHORTEST_DELAY) < 0 ? Duration.ZERO : delay, next);
     }
 
     /** Like {@link #after}, for a task that has the whole rate to itself and has handled so many keys since {@code beganNanos}. */
     public void afterUnshared(BackgroundActivity activity, int keys, long beganNanos, Runnable next) {
-        delay(activity, timeUntil(beganNanos + costNanos(activity, keys, 0)), next);
+        afterUnshared(activity, keys, beganNanos, Strain.NONE, next);
+    }
+
+    /** The same if a peer has handled the keys too, whose pressure then counts like that of this loop. */
+    public void afterUnshared(BackgroundActivity activity, int keys, long beganNanos, Strain ofPeer, Runnable next) {
+        delay(activity, timeUntil(beganNanos + costNanos(activity, keys, 0, ofPeer)), next);
     }
 
     /** Counts work that a peer has asked for. The next request waits for the {@link #backlog}. */
     public void charge(BackgroundActivity activity, int keys, long bytes) {
+        pay(activity, costNanos(activity, keys, bytes, Strain.NONE));
+    }
+
+    private void pay(BackgroundActivity activity, long nanos) {
         ActivityBudget budget = budget(activity);
-        budget.paidAtNanos = Math.max(clock.nanos(), budget.paidAtNanos) + costNanos(activity, keys, bytes);
+        budget.paidAtNanos = Math.max(clock.nanos(), budget.paidAtNanos) + nanos;
+    }
+
+    /** The load of this loop, with work that began at that time and has just ended. */
+    public Strain strainSince(long beganNanos) {
+        return new Strain((int) Math.round(100 * pressure()), clientsPercent(), (int)
+                Math.min(Integer.MAX_VALUE, (clock.nanos() - beganNanos) / 1000));
+    }
+
+    /** Whether this loop has so many clients that background work rests, and keeps to {@link #SHORT_PAGE_KEYS}. */
+    public boolean wantsShortPages() {
+        return clientsPercent() > 0;
+    }
+
+    /** The pause that keeps an activity within its share of the time, after a step of so many keys. */
+    public long restNanos(BackgroundActivity activity, int keys, Strain strain) {
+        double timesTheWork = strain.clientsPercent() / 100.0 * (1 / budget(activity).timeShare - 1);
+        return Math.min(keys * LONGEST_REST_NANOS_PER_KEY, Math.round(1000 * timesTheWork * strain.workMicros()));
+    }
+
+    private int clientsPercent() {
+        return (int) (100 * ramp(clients.perSecond(), FEW_OPERATIONS_PER_SECOND, STEADY_OPERATIONS_PER_SECOND));
     }
 
     /** The time until the activity may do more than it was charged for. */
@@ -173,19 +234,19 @@ public final class BackgroundThrottle {
         return clients.hasClients();
     }
 
-    private long costNanos(BackgroundActivity activity, int keys, long bytes) {
+    private long costNanos(BackgroundActivity activity, int keys, long bytes, Strain reported) {
         ActivityBudget budget = budget(activity);
         // Measuring the lag takes a timer, so it is left out where it changes nothing.
         boolean constant = keys == 0 && bytes == 0 || budget.keys.isFixed() && budget.bytes.isFixed();
-        double pressure = constant ? 0 : pressureOn(activity);
+        double pressure = constant ? 0 : Math.max(pressureOn(activity), reported.pressurePercent() / 100.0);
         double secondsOfBytes =
                 Math.max(bytes / budget.bytes.maximum(), Math.min(bytes, PAGE_BYTES) / budget.bytes.at(pressure));
         return (long) Math.ceil(1e9 * Math.max(keys / budget.keys.at(pressure), secondsOfBytes));
     }
 
     /**
-     * Activities without a maximum slow clients down long before the loop is late, so they follow the rate of clients. So does repair, whose
-     * work falls on the peer as well. Without clients, the lag of a scan is its own or that of a slow machine, and waiting helps nobody.
+     * Activities without a maximum slow clients down long before the loop is late, so they follow the rate of clients. So does repair, for
+     * which no read waits. Without clients, the lag of a scan is its own or that of a slow machine, and waiting helps nobody.
      */
     private double pressureOn(BackgroundActivity activity) {
         return switch (activity) {

@@ -44,6 +44,7 @@ public final class ReplicaTable {
 
     private final Storage storage;
     private final EventLoop loop;
+    private final JointCommit joint;
     private final HintTable hints;
     private final DueTable due;
     private final OrderTable order;
@@ -78,6 +79,7 @@ public final class ReplicaTable {
         this.order = new OrderTable(storage, orderKeys, metrics);
         this.storage = storage;
         this.loop = loop;
+        this.joint = new JointCommit(storage, loop);
         this.codec = codec;
         this.tree = tree;
         this.rebuild = rebuild;
@@ -184,6 +186,14 @@ public final class ReplicaTable {
     }
 
     /**
+     * Runs updates of many keys, best in the order of their hashes. Those that find their record in memory share one batch of storage, which is committed
+     * before this returns. Their bodies must commit only through this table.
+     */
+    public void together(Runnable updates) {
+        joint.during(updates);
+    }
+
+    /**
      * Replaces the record. The new one is visible at once; the stage completes when it is durable here and, if the slot
      * is moving, on the receiver.
      *
@@ -206,7 +216,9 @@ public final class ReplicaTable {
             order.add(batch, record.key());
         }
         addToLeaf(batch, hash, held, record, delta);
-        CompletionStage<Storage.Durable> durable = storage.commit(batch);
+        // A forwarder may complete the changes of clients, which must find this one in storage.
+        CompletionStage<Storage.Durable> durable =
+                forwarder == null ? joint.commit(hash, batch) : joint.commitAtOnce(batch);
         unsynced.committed(hash, record, durable);
         boolean sameObject = held != null && held.object() == record.object();
         return forwarder == null || sameObject ? durable : forwarder.changed(hash, record, durable);
@@ -224,7 +236,7 @@ public final class ReplicaTable {
         hints.index(batch, hash, held, null);
         order.delete(batch, held.key());
         addToLeaf(batch, hash, held, null, delta(hash, held, null));
-        return storage.commit(batch);
+        return joint.commit(hash, batch);
     }
 
     /**
@@ -247,7 +259,7 @@ public final class ReplicaTable {
         removals.add(hash);
         addToLeaf(batch, hash, null, record, delta(hash, null, record));
         rebuild.mark(batch, MerkleTree.leafOf(hash));
-        CompletionStage<Storage.Durable> durable = storage.commit(batch);
+        CompletionStage<Storage.Durable> durable = joint.commitAtOnce(batch);
         unsynced.committed(hash, record, durable);
         return forwarder == null || record == null ? durable : forwarder.changed(hash, record, durable);
     }
@@ -355,6 +367,7 @@ public final class ReplicaTable {
         }
 
         private void fetch() {
+            joint.reveal(hash);
             damagesBefore = damages.count();
             CompletionStage<@Nullable Bytes> stage = storage.get(Table.DATA, hash.toBytes());
             Watched.whenComplete(stage, loop, this);

@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
@@ -24,14 +25,16 @@ final class CancelledCopies {
     private final LocalReplica local;
     private final NodeContext node;
     private final TransferConfig config;
+    private final BackgroundThrottle throttle;
     private final Metrics.Counter purged;
     private long purgedEpoch;
     private boolean running;
 
-    CancelledCopies(LocalReplica local, TransferConfig config, Metrics.Counter purged) {
+    CancelledCopies(LocalReplica local, TransferConfig config, BackgroundThrottle throttle, Metrics.Counter purged) {
         this.local = local;
         this.node = local.node();
         this.config = config;
+        this.throttle = throttle;
         this.purged = purged;
     }
 
@@ -66,7 +69,7 @@ final class CancelledCopies {
     }
 
     private void purge(Bytes mark) {
-        Purge.ofShard(local, config, this::isSurplus, purged, purge -> {
+        Purge.ofShard(local, config, throttle, this::isSurplus, purged, purge -> {
                     running = false;
                     if (purge.isComplete()) {
                         // If this is lost, the next start goes through the records once more.

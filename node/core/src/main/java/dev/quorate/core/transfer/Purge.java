@@ -5,6 +5,8 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
@@ -25,6 +27,7 @@ final class Purge {
     private final LocalReplica local;
     private final NodeContext node;
     private final TransferConfig config;
+    private final BackgroundThrottle throttle;
     private final int slot;
     private final boolean toReceive;
     private final Metrics.Counter purged;
@@ -35,6 +38,7 @@ final class Purge {
     private boolean missed;
     private boolean ended;
     private int underWay;
+    private long pageBeganNanos;
     private long removedBytes;
 
     /**
@@ -44,6 +48,7 @@ final class Purge {
     Purge(
             LocalReplica local,
             TransferConfig config,
+            BackgroundThrottle throttle,
             int slot,
             boolean toReceive,
             Metrics.Counter purged,
@@ -51,6 +56,7 @@ final class Purge {
         this.local = local;
         this.node = local.node();
         this.config = config;
+        this.throttle = throttle;
         this.slot = slot;
         this.toReceive = toReceive;
         this.purged = purged;
@@ -62,11 +68,12 @@ final class Purge {
     static Purge ofShard(
             LocalReplica local,
             TransferConfig config,
+            BackgroundThrottle throttle,
             BiPredicate<KeyHash, Lookup> selected,
             Metrics.Counter purged,
             Consumer<Purge> over) {
         int log2Slots = local.node().table().log2Slots();
-        Purge purge = new Purge(local, config, local.range().firstSlot(log2Slots), false, purged, over);
+        Purge purge = new Purge(local, config, throttle, local.range().firstSlot(log2Slots), false, purged, over);
         purge.keys = Storage.KeyRange.ofSlots(purge.slot, local.range().endSlot(log2Slots), log2Slots);
         purge.selected = selected;
         return purge;
@@ -103,7 +110,11 @@ final class Purge {
             node.timers().after(WHILE_REFUSED, () -> page(range));
             return;
         }
-        Storage.ScanBudget budget = new Storage.ScanBudget(config.purgePage(), 1 << 20);
+        pageBeganNanos = node.clock().nanos();
+        int records = throttle.wantsShortPages()
+                ? Math.min(config.purgePage(), BackgroundThrottle.SHORT_PAGE_KEYS)
+                : config.purgePage();
+        Storage.ScanBudget budget = new Storage.ScanBudget(records, 1 << 20);
         Watched.whenComplete(node.storage().scan(Table.DATA, range, budget), node.loop(), (page, failure) -> {
             if (page == null) {
                 missed = true;
@@ -111,20 +122,22 @@ final class Purge {
                 return;
             }
             underWay = 1;
-            for (Storage.Entry entry : page.entries()) {
-                underWay++;
-                KeyHash hash = KeyHash.fromBytes(entry.key());
-                boolean accepted = local.records().update(hash, lookup -> {
-                    remove(hash, lookup, entry.value().length());
-                    passed(range, page);
-                });
-                if (!accepted) {
-                    missed = true;
-                    passed(range, page);
-                }
-            }
+            local.records().together(() -> page.entries().forEach(entry -> purge(entry, range, page)));
             passed(range, page);
         });
+    }
+
+    private void purge(Storage.Entry entry, Storage.KeyRange range, Storage.Page page) {
+        underWay++;
+        KeyHash hash = KeyHash.fromBytes(entry.key());
+        boolean accepted = local.records().update(hash, lookup -> {
+            remove(hash, lookup, entry.value().length());
+            passed(range, page);
+        });
+        if (!accepted) {
+            missed = true;
+            passed(range, page);
+        }
     }
 
     private void passed(Storage.KeyRange range, Storage.Page page) {
@@ -137,7 +150,13 @@ final class Purge {
         if (last == null) {
             end();
         } else {
-            node.timers().after(config.purgePause(), () -> page(range.after(last)));
+            long restNanos = throttle.restNanos(
+                    BackgroundActivity.TRANSFER, page.entries().size(), throttle.strainSince(pageBeganNanos));
+            node.timers()
+                    .after(
+                            Duration.ofNanos(
+                                    Math.max(restNanos, config.purgePause().toNanos())),
+                            () -> page(range.after(last)));
         }
     }
 

@@ -62,6 +62,9 @@ public final class Transfers implements ChangeForwarder {
     private static final double MINIMUM_KEYS_PER_SECOND = 5_120;
     private static final double MINIMUM_BYTES_PER_SECOND = 2_560 << 10;
 
+    /** Of the time, for the work of both nodes beside clients. */
+    private static final double TIME_SHARE = 0.1;
+
     private final LocalReplica local;
     private final NodeContext node;
     private final Ownership ownership;
@@ -114,7 +117,7 @@ public final class Transfers implements ChangeForwarder {
         this.counters = MoveSource.Counters.of(metrics);
         this.purged = metrics.counter("transfer_records_purged_total", "Records deleted after a transfer");
         this.growMoves = new GrowMoves(local, config, antiEntropy);
-        this.cancelledCopies = new CancelledCopies(local, config, purged);
+        this.cancelledCopies = new CancelledCopies(local, config, throttle, purged);
         metrics.gauge("transfers_outgoing", "Current transfers from this node", () -> count(MoveSource::isRunning));
         metrics.gauge(
                 "transfers_flipping", "Copied slots that wait for the ring", () -> count(MoveSource::waitsForRing));
@@ -130,6 +133,13 @@ public final class Transfers implements ChangeForwarder {
                 BackgroundActivity.TRANSFER,
                 RateRange.capped(config.outgoing() * MINIMUM_KEYS_PER_SECOND, config.keysPerSecond() / copyingLoops),
                 RateRange.capped(config.outgoing() * MINIMUM_BYTES_PER_SECOND, bytesPerSecond / copyingLoops));
+        TransferConfig usual = TransferConfig.DEFAULTS;
+        throttle.shareTime(
+                BackgroundActivity.TRANSFER,
+                TIME_SHARE,
+                Math.max(
+                        (double) config.keysPerSecond() / usual.keysPerSecond(),
+                        (double) bytesPerSecond / usual.bytesPerSecond()));
     }
 
     /** Gives the stored state of moves to the shards of this process. */
@@ -218,11 +228,19 @@ public final class Transfers implements ChangeForwarder {
             target.begin(from, begin, answer);
             return true;
         }
-        if (request instanceof PeerRequest.SyncRange page && target.isPartOfCopy(from, ownership.slot(page.first()))) {
-            target.nextPage(ownership.slot(page.first()), () -> antiEntropy.onPeerRequest(from, page, answer), answer);
+        KeyHash place = placeOfPage(request);
+        if (place != null && target.isPartOfCopy(from, ownership.slot(place))) {
+            target.nextPage(ownership.slot(place), () -> antiEntropy.onPeerRequest(from, request, answer), answer);
             return true;
         }
         return false;
+    }
+
+    private static @Nullable KeyHash placeOfPage(PeerRequest request) {
+        if (request instanceof PeerRequest.StoreRecords page) {
+            return page.place();
+        }
+        return request instanceof PeerRequest.SyncRange range ? range.first() : null;
     }
 
     /** How long this node keeps its copy of a slot that has moved away. */
@@ -592,7 +610,7 @@ public final class Transfers implements ChangeForwarder {
     }
 
     private void purge(int slot, boolean toReceive) {
-        Purge purge = new Purge(local, config, slot, toReceive, purged, this::purgeEnded);
+        Purge purge = new Purge(local, config, throttle, slot, toReceive, purged, this::purgeEnded);
         Check.state(!ownership.owns(slot) || awaitsClearing(slot), "slot %d would be purged by its owner", slot);
         purges.put(slot, purge);
         purge.start();

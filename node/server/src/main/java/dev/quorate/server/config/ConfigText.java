@@ -114,7 +114,7 @@ public final class ConfigText {
 
             # The most that anti-entropy compares and copies: usually, and while this node recovers lost data.
             repair:
-              keysPerSecond: 50000
+              keysPerSecond: 1000000
               bytesPerSecond: 32MiB
             recovery:
               keysPerSecond: 200000

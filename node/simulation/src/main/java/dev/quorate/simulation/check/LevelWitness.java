@@ -57,6 +57,12 @@ final class LevelWitness {
         if (request instanceof PeerRequest.VouchForSpans && !ring.latest().allows(Feature.SCALABLE_COLLECTION)) {
             violated(message.from() + " sent " + request + " below the level of answers for spans");
         }
+        boolean ofPages = request instanceof PeerRequest.StoreRecords
+                || request instanceof PeerRequest.SyncRange range
+                        && !range.writtenSeconds().isEmpty();
+        if (ofPages && !ring.latest().allows(Feature.RECORD_PAGES)) {
+            violated(message.from() + " sent " + request + " below the level of pages of records");
+        }
         boolean ofFeeds = request instanceof PeerRequest.ChangePage
                 || request instanceof PeerRequest.Replicate copy && copy.changedSeconds() != 0;
         if (ofFeeds && !ring.latest().allows(Feature.CHANGES)) {

@@ -31,7 +31,9 @@ final class LostDisks {
     /** The node sends this request, or has carried it out. */
     void handles(int machine, PeerRequest request) {
         servedUnaware |= unaware.contains(machine)
-                && (request instanceof PeerRequest.Keyed || request instanceof PeerRequest.ScanPage);
+                && (request instanceof PeerRequest.Keyed
+                        || request instanceof PeerRequest.ScanPage
+                        || request instanceof PeerRequest.StoreRecords);
     }
 
     /** @param bearable how many machines may lose their disks */

@@ -364,6 +364,13 @@ final class Witness {
 
     /** A replica answered a peer. */
     void answered(SimProcess process, PeerRequest request, PeerReply reply) {
+        if (request instanceof PeerRequest.StoreRecords page && reply instanceof PeerReply.RecordsStored stored) {
+            for (int position = 0; position < page.records().size(); position++) {
+                if (!stored.refused().containsKey(position)) {
+                    answered(process, page.single(page.records().get(position)), PeerReply.Replicated.INSTANCE);
+                }
+            }
+        }
         if (request instanceof PeerRequest.Keyed keyed && !sees(keyed.key())) {
             return;
         }
@@ -433,6 +440,9 @@ final class Witness {
 
     /** A node sends a request to a peer. */
     void sent(SimProcess process, PeerRequest request) {
+        if (request instanceof PeerRequest.StoreRecords page) {
+            page.records().forEach(record -> sent(process, page.single(record)));
+        }
         if (request instanceof PeerRequest.Replicate replicate && sees(replicate.key())) {
             dots.genuine(process, replicate.key(), replicate.object());
         }

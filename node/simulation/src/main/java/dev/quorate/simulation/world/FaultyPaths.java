@@ -142,7 +142,9 @@ public final class FaultyPaths implements SimNetwork.Paths {
         double spread = 0.6 + jitter * 0.8 + (jitter > 0.97 ? 8 * (jitter - 0.97) / 0.03 : 0);
         long delay = Math.max(1, (long) (direction.usualNanos * spread * direction.slowness));
         long at = world.now() + delay + direction.delayNanos;
-        if (1 - lossDraw < lateReplication && message.request() instanceof PeerRequest.Replicate) {
+        boolean replicates = message.request() instanceof PeerRequest.Replicate
+                || message.request() instanceof PeerRequest.StoreRecords;
+        if (1 - lossDraw < lateReplication && replicates) {
             at += (long) (again * LATEST_REPLICATION_NANOS);
         } else if (inOrder) {
             at = Math.max(at, direction.lastArrival + 1);

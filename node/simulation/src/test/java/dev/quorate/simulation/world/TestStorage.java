@@ -44,6 +44,8 @@ public final class TestStorage implements Storage {
     private SimStorage.Character character = SimStorage.Character.MANUAL;
     private SimEventLoop loop;
     private SimStorage storage;
+    private int commits;
+    private int recordsScanned;
     private boolean syncsHeld;
     private boolean readsHeld;
     private boolean readsBroken;
@@ -156,6 +158,16 @@ public final class TestStorage implements Storage {
     /** The number of single entries of that table that were requested. */
     public int gets(Table table) {
         return gets.getOrDefault(table, 0);
+    }
+
+    /** The batches that were committed. */
+    public int commits() {
+        return commits;
+    }
+
+    /** The records that plain scans have returned. */
+    public int recordsScanned() {
+        return recordsScanned;
     }
 
     public Map<Bytes, Bytes> content(Table table) {
@@ -277,6 +289,7 @@ public final class TestStorage implements Storage {
 
     @Override
     public CompletionStage<Durable> commit(WriteBatch batch) {
+        commits++;
         CompletionStage<Durable> durable = storage.commit(batch);
         if (!syncsHeld && character.equals(SimStorage.Character.MANUAL)) {
             sync();
@@ -302,8 +315,13 @@ public final class TestStorage implements Storage {
     @Override
     public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
         scans.merge(table, 1, Integer::sum);
-        return storage.scan(
+        CompletionStage<Page> scanned = storage.scan(
                 table, range, new ScanBudget(Math.min(mostInAPage, budget.maxEntries()), budget.maxBytes()));
+        if (table == Table.DATA) {
+            var unused =
+                    scanned.thenAccept(page -> recordsScanned += page.entries().size());
+        }
+        return scanned;
     }
 
     @Override

@@ -57,6 +57,42 @@ class BackgroundThrottleTest {
         assertThat(loop.delayMillis(BackgroundActivity.REPAIR, 100, 0)).isEqualTo(delayMillis);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        // The peer's pressure and clients, the work of both and the factor on the rate; then the milliseconds after 100
+        // keys.
+        "an idle peer,                    0,   0,    2000,  1,  10",
+        "a peer under pressure,         100,   0,    2000,  1, 100",
+        "a peer with clients,             0, 100,    2000,  1,  18",
+        "a cheap page,                    0, 100,     100,  1,  10",
+        "a page that met a long pause,    0, 100, 5000000,  1,  20",
+        "a rate that an operator raised,  0, 100,    2000, 10,  10"
+    })
+    void aPageWaitsForTheBusierNodeAndRestsBesideClients(
+            String load, int pressure, int clients, int workMicros, int raisedBy, int delayMillis) {
+        throttle.shareTime(TRANSFER, 0.1, raisedBy);
+        throttle.afterPage(TRANSFER, 100, 0, new Strain(pressure, clients, workMicros), () -> {});
+
+        assertThat(loop.metric("throttle_transfer_delay_nanos_total") / 1_000_000)
+                .as(load)
+                .isEqualTo(delayMillis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "40, 0", "275, 50", "1000, 100"})
+    void aLoopReportsItsClientsLongBeforeTheyArePressure(int operations, int clientsPercent) {
+        loop.operationsPerSecond = operations;
+        loop.settle();
+        long beganNanos = loop.time.nanos();
+        loop.pass(3);
+
+        Strain strain = throttle.strainSince(beganNanos);
+
+        assertThat(strain.clientsPercent()).isBetween(Math.max(0, clientsPercent - 2), clientsPercent);
+        assertThat(strain.pressurePercent()).isZero();
+        assertThat(strain.workMicros()).isEqualTo(3000);
+    }
+
     @Test
     void theWaitOfOperationsIsPressureUntilItIsOver() {
         loop.capacity.queueWaits.left(loop.time.nanos(), Duration.ofMillis(30).toNanos(), false);

@@ -8,23 +8,30 @@ import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.peer.Compared.SlotRoot;
+import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.proto.peer.v1.CompareLeaves;
 import dev.quorate.proto.peer.v1.CompareRoots;
 import dev.quorate.proto.peer.v1.KeyDigests;
 import dev.quorate.proto.peer.v1.Leaves;
 import dev.quorate.proto.peer.v1.LeavesCompared;
+import dev.quorate.proto.peer.v1.PeerStrain;
 import dev.quorate.proto.peer.v1.RangeSynced;
+import dev.quorate.proto.peer.v1.RecordsStored;
 import dev.quorate.proto.peer.v1.ReplicaRecord;
 import dev.quorate.proto.peer.v1.RootsCompared;
+import dev.quorate.proto.peer.v1.StoreRecords;
 import dev.quorate.proto.peer.v1.SyncRange;
 import dev.quorate.server.grpc.ProtoValues;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The messages of an exchange between replicas: columns of numbers, which take a dozen bytes per slot, leaf or key. */
 final class AntiEntropyCodec {
@@ -58,6 +65,7 @@ final class AntiEntropyCodec {
                 .setFirstLeaf(request.firstLeaf())
                 .setEndLeaf(request.endLeaf())
                 .setLeaves(leaves(request.leaves()))
+                .setTakesTurn(request.takesTurn())
                 .build();
     }
 
@@ -65,7 +73,7 @@ final class AntiEntropyCodec {
         int first = message.getFirstLeaf();
         int end = message.getEndLeaf();
         Check.argument(0 <= first && first <= end && end <= LeafSums.LEAVES, "leaves from %s to %s", first, end);
-        return new PeerRequest.CompareLeaves(first, end, leaves(message.getLeaves()));
+        return new PeerRequest.CompareLeaves(first, end, leaves(message.getLeaves()), message.getTakesTurn());
     }
 
     static SyncRange message(PeerRequest.SyncRange request) {
@@ -76,6 +84,8 @@ final class AntiEntropyCodec {
                 .setLast(ProtoValues.wrap(request.last().toBytes()))
                 .setHeld(held.getHashes())
                 .addAllDigests(held.getDigestsList())
+                .addAllWrittenSeconds(request.writtenSeconds())
+                .setShortPage(request.shortPage())
                 .build();
     }
 
@@ -104,7 +114,61 @@ final class AntiEntropyCodec {
         KeyHash first = hash(message.getFirst());
         KeyHash last = hash(message.getLast());
         Check.argument(first.compareTo(last) <= 0, "a range from %s to %s", first, last);
-        return new PeerRequest.SyncRange(first, last, held, message.getHashesOnly());
+        if (message.getWrittenSecondsCount() > 0) {
+            sameSize(held.size(), message.getWrittenSecondsCount());
+        }
+        return new PeerRequest.SyncRange(
+                first, last, held, message.getHashesOnly(), message.getWrittenSecondsList(), message.getShortPage());
+    }
+
+    static StoreRecords message(PeerRequest.StoreRecords request) {
+        StoreRecords.Builder message = StoreRecords.newBuilder()
+                .setPlace(ProtoValues.wrap(request.place().toBytes()))
+                .setAsOf(request.asOf())
+                .setCompare(request.compare());
+        request.records().forEach(record -> message.addRecords(message(record)));
+        MoveAttempt attempt = request.moveAttempt();
+        if (attempt != null) {
+            message.setHandover(PeerCodec.handover(attempt));
+        }
+        return message.build();
+    }
+
+    static PeerRequest request(StoreRecords message) {
+        return new PeerRequest.StoreRecords(
+                hash(message.getPlace()),
+                records(message.getRecordsList()),
+                message.hasHandover() ? PeerCodec.handover(message.getHandover()) : null,
+                message.getAsOf(),
+                message.getCompare());
+    }
+
+    static RecordsStored message(PeerReply.RecordsStored reply) {
+        RecordsStored.Builder message =
+                RecordsStored.newBuilder().setHoldsOther(reply.holdsOther()).setStrain(message(reply.strain()));
+        reply.refused().forEach((position, why) -> message.addRefused(position).addRefusals(PeerCodec.refusal(why)));
+        return message.build();
+    }
+
+    static PeerReply reply(RecordsStored message) {
+        sameSize(message.getRefusedCount(), message.getRefusalsCount());
+        SortedMap<Integer, PeerReply.Refusal> refused = new TreeMap<>();
+        for (int i = 0; i < message.getRefusedCount(); i++) {
+            refused.put(PeerCodec.notNegative(message.getRefused(i)), PeerCodec.refusal(message.getRefusals(i)));
+        }
+        return new PeerReply.RecordsStored(refused, message.getHoldsOther(), strain(message.getStrain()));
+    }
+
+    private static PeerStrain message(Strain strain) {
+        return PeerStrain.newBuilder()
+                .setPressurePercent(strain.pressurePercent())
+                .setClientsPercent(strain.clientsPercent())
+                .setWorkMicros(strain.workMicros())
+                .build();
+    }
+
+    private static Strain strain(PeerStrain message) {
+        return new Strain(message.getPressurePercent(), message.getClientsPercent(), message.getWorkMicros());
     }
 
     static RootsCompared message(PeerReply.RootsCompared reply) {
@@ -129,7 +193,13 @@ final class AntiEntropyCodec {
 
     static RangeSynced message(PeerReply.RangeSynced reply) {
         RangeSynced.Builder message = RangeSynced.newBuilder()
-                .setCoveredTo(ProtoValues.wrap(reply.coveredTo().toBytes()));
+                .setCoveredTo(ProtoValues.wrap(reply.coveredTo().toBytes()))
+                .setKeptBack(reply.keptBack())
+                .setStrain(message(reply.strain()));
+        KeyHash emptyTo = reply.emptyTo();
+        if (emptyTo != null) {
+            message.setEmptyTo(ProtoValues.wrap(emptyTo.toBytes()));
+        }
         reply.records().forEach(record -> message.addRecords(message(record)));
         ByteBuffer wanted = ByteBuffer.allocate(KeyHash.LENGTH * reply.wanted().size());
         for (KeyHash hash : reply.wanted()) {
@@ -157,7 +227,12 @@ final class AntiEntropyCodec {
 
     static PeerReply reply(RangeSynced message) {
         return new PeerReply.RangeSynced(
-                records(message.getRecordsList()), hashes(message.getWanted()), hash(message.getCoveredTo()));
+                records(message.getRecordsList()),
+                hashes(message.getWanted()),
+                hash(message.getCoveredTo()),
+                message.getEmptyTo().isEmpty() ? null : hash(message.getEmptyTo()),
+                message.getKeptBack(),
+                strain(message.getStrain()));
     }
 
     private static Leaves leaves(List<LeafHash> leaves) {

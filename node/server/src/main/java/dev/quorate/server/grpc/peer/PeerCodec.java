@@ -119,6 +119,8 @@ final class PeerCodec {
             operation.setCompareLeaves(AntiEntropyCodec.message(leaves));
         } else if (request instanceof PeerRequest.SyncRange range) {
             operation.setSyncRange(AntiEntropyCodec.message(range));
+        } else if (request instanceof PeerRequest.StoreRecords page) {
+            operation.setStoreRecords(AntiEntropyCodec.message(page));
         } else if (request instanceof PeerRequest.MoveBegin begin) {
             operation.setMoveBegin(MoveBegin.newBuilder()
                     .setSlot(begin.slot())
@@ -195,6 +197,7 @@ final class PeerCodec {
                         ProtoValues.copyOf(operation.getGossipDelta().getNews())));
             case COMPARE_ROOTS -> AntiEntropyCodec.request(operation.getCompareRoots());
             case COMPARE_LEAVES -> AntiEntropyCodec.request(operation.getCompareLeaves());
+            case STORE_RECORDS -> AntiEntropyCodec.request(operation.getStoreRecords());
             case SYNC_RANGE -> AntiEntropyCodec.request(operation.getSyncRange());
             case MOVE_BEGIN ->
                 new PeerRequest.MoveBegin(
@@ -281,6 +284,8 @@ final class PeerCodec {
             answer.setLeavesCompared(AntiEntropyCodec.message(leaves));
         } else if (reply instanceof PeerReply.RangeSynced range) {
             answer.setRangeSynced(AntiEntropyCodec.message(range));
+        } else if (reply instanceof PeerReply.RecordsStored stored) {
+            answer.setRecordsStored(AntiEntropyCodec.message(stored));
         } else if (reply instanceof PeerReply.ChangesListed page) {
             answer.setChangesListed(ChangePageCodec.message(page));
         } else if (reply instanceof PeerReply.MoveBegun) {
@@ -338,6 +343,7 @@ final class PeerCodec {
                         answer.getGossipReply().getAskersLsn());
             case ROOTS_COMPARED -> AntiEntropyCodec.reply(answer.getRootsCompared());
             case LEAVES_COMPARED -> AntiEntropyCodec.reply(answer.getLeavesCompared());
+            case RECORDS_STORED -> AntiEntropyCodec.reply(answer.getRecordsStored());
             case RANGE_SYNCED -> AntiEntropyCodec.reply(answer.getRangeSynced());
             case MOVE_BEGUN -> PeerReply.MoveBegun.INSTANCE;
             case RING_PROMISED -> RingMessageCodec.reply(answer.getRingPromised());
@@ -395,14 +401,14 @@ final class PeerCodec {
         return message.build();
     }
 
-    private static dev.quorate.proto.peer.v1.Handover handover(MoveAttempt handover) {
+    static dev.quorate.proto.peer.v1.Handover handover(MoveAttempt handover) {
         return dev.quorate.proto.peer.v1.Handover.newBuilder()
                 .setMoveId(handover.moveId())
                 .setAttempt(handover.attempt())
                 .build();
     }
 
-    private static MoveAttempt handover(dev.quorate.proto.peer.v1.Handover message) {
+    static MoveAttempt handover(dev.quorate.proto.peer.v1.Handover message) {
         return new MoveAttempt(message.getMoveId(), message.getAttempt());
     }
 
@@ -689,7 +695,7 @@ final class PeerCodec {
         return new Failure(Failure.Kind.DEADLINE, details).with("cause", message.getKind());
     }
 
-    private static PeerRefusal refusal(PeerReply.Refusal refusal) {
+    static PeerRefusal refusal(PeerReply.Refusal refusal) {
         return switch (refusal) {
             case NOT_OWNER -> PeerRefusal.PEER_REFUSAL_NOT_OWNER;
             case OVERLOADED -> PeerRefusal.PEER_REFUSAL_OVERLOADED;
@@ -705,7 +711,7 @@ final class PeerCodec {
         };
     }
 
-    private static PeerReply.Refusal refusal(PeerRefusal refusal) {
+    static PeerReply.Refusal refusal(PeerRefusal refusal) {
         for (PeerReply.Refusal known : PeerReply.Refusal.values()) {
             if (refusal(known) == refusal) {
                 return known;

@@ -35,6 +35,7 @@ record PeerTraffic(
     Metrics.Counter counter(PeerRequest request) {
         boolean handsOver = request instanceof PeerRequest.MoveBegin
                 || request instanceof PeerRequest.Replicate replicate && replicate.moveAttempt() != null
+                || request instanceof PeerRequest.StoreRecords page && page.moveAttempt() != null
                 || request instanceof PeerRequest.Read read && read.moveAttempt() != null;
         if (handsOver) {
             return transfers;
@@ -48,6 +49,7 @@ record PeerTraffic(
         }
         if (request instanceof PeerRequest.CompareRoots
                 || request instanceof PeerRequest.CompareLeaves
+                || request instanceof PeerRequest.StoreRecords
                 || request instanceof PeerRequest.SyncRange) {
             return antiEntropy;
         }

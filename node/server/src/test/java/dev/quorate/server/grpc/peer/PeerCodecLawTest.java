@@ -49,6 +49,7 @@ import dev.quorate.core.ring.RingUpdate.RingDelta;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.runtime.ClusterClock.ClockReading;
+import dev.quorate.core.runtime.Strain;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CausalContext;
@@ -72,6 +73,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -194,8 +197,19 @@ class PeerCodecLawTest {
                 : RegisterState.NOTHING.changedAt(ballot).acceptedAt(ballot);
     }
 
+    private static Strain anyStrain(Random random) {
+        return new Strain(random.nextInt(101), random.nextInt(101), random.nextInt(1 << 30));
+    }
+
     static PeerRequest anyRequest(Random random) {
-        return switch (random.nextInt(22)) {
+        return switch (random.nextInt(23)) {
+            case 22 ->
+                new PeerRequest.StoreRecords(
+                        new KeyHash(random.nextLong(), random.nextLong()),
+                        List.of(new KeyedObject(anyKey(random), anyObject(random), random.nextInt(1000))),
+                        random.nextBoolean() ? anyHandover(random) : null,
+                        random.nextLong(),
+                        random.nextBoolean());
             case 21 ->
                 new PeerRequest.ChangePage(
                         random.nextInt(9),
@@ -229,14 +243,18 @@ class PeerCodecLawTest {
                         List.of(
                                 new SlotRoot(random.nextInt(1 << 10), random.nextLong(), random.nextInt(1000)),
                                 new SlotRoot(random.nextInt(1 << 10), random.nextLong(), random.nextInt(1000))));
-            case 10 -> new PeerRequest.CompareLeaves(random.nextInt(1000), 1000, anyLeaves(random));
+            case 10 ->
+                new PeerRequest.CompareLeaves(random.nextInt(1000), 1000, anyLeaves(random), random.nextBoolean());
             case 11 ->
                 new PeerRequest.SyncRange(
                         new KeyHash(1, random.nextLong()),
                         new KeyHash(2, random.nextLong()),
                         List.of(
                                 new KeyDigest(new KeyHash(1, random.nextLong()), random.nextLong()),
-                                new KeyDigest(new KeyHash(2, random.nextLong()), random.nextLong())));
+                                new KeyDigest(new KeyHash(2, random.nextLong()), random.nextLong())),
+                        random.nextBoolean(),
+                        random.nextBoolean() ? List.of() : List.of(random.nextInt(1 << 30), random.nextInt(1 << 30)),
+                        random.nextBoolean());
             case 6 -> new PeerRequest.GossipRound(anyDigest(random));
             case 7 -> new PeerRequest.GossipDelta(anyNews(random));
             case 0 ->
@@ -400,7 +418,14 @@ class PeerCodecLawTest {
     }
 
     static PeerReply anyReply(Random random) {
-        return switch (random.nextInt(23)) {
+        return switch (random.nextInt(24)) {
+            case 23 -> {
+                SortedMap<Integer, PeerReply.Refusal> refused = new TreeMap<>();
+                PeerReply.Refusal[] all = PeerReply.Refusal.values();
+                random.ints(random.nextInt(3), 0, 512)
+                        .forEach(position -> refused.put(position, all[position % all.length]));
+                yield new PeerReply.RecordsStored(refused, random.nextBoolean(), anyStrain(random));
+            }
             case 22 ->
                 new PeerReply.ChangesListed(
                         List.of(new ListedChange(
@@ -447,7 +472,10 @@ class PeerCodecLawTest {
                                 new KeyedObject(anyKey(random), anyObject(random)),
                                 new KeyedObject(anyKey(random), anyObject(random))),
                         List.of(new KeyHash(random.nextLong(), random.nextLong())),
-                        new KeyHash(random.nextLong(), random.nextLong()));
+                        new KeyHash(random.nextLong(), random.nextLong()),
+                        random.nextBoolean() ? null : new KeyHash(random.nextLong(), random.nextLong()),
+                        random.nextBoolean(),
+                        anyStrain(random));
             case 6 ->
                 new PeerReply.GossipReply(
                         anyNews(random), List.of(new NodeId(3), new NodeId(7)), random.nextLong(), random.nextLong());
