@@ -8,6 +8,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.transfer.TransferConfig;
@@ -56,8 +57,10 @@ class InterruptedTransferTest {
         cluster.observe(new ClusterObserver() {
             @Override
             public void carried(SimMessage message) {
-                if (message.from().equals(TARGET) && message.reply() instanceof PeerReply.Replicated) {
-                    stored++;
+                if (message.from().equals(TARGET)
+                        && message.request() instanceof PeerRequest.StoreRecords page
+                        && message.reply() instanceof PeerReply.RecordsStored reply) {
+                    stored += page.records().size() - reply.refused().size();
                 }
             }
         });
