@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -54,10 +53,12 @@ final class LifecycleWitness {
                     .shards()
                     .get(process.loop().current().index())
                     .replica();
-            // A record that is handed to another node is in the removal log by now.
+            // A record that is handed to another node is in the removal log by now. One batch may remove many.
             long count = replica.records().removals().count()
                     - replica.records().removals().spans();
-            boolean handedOver = count != Objects.requireNonNullElse(removals.put(replica.records(), count), 0L);
+            long matched = removals.getOrDefault(replica.records(), 0L);
+            boolean handedOver = count > matched;
+            removals.put(replica.records(), Math.min(count, matched + 1));
             StoredRecord before = cluster.record(process.machine(), change.key());
             Bytes bytes = change.value();
             if (bytes != null) {
