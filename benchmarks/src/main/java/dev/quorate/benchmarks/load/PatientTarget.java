@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
  * faster than the disk; never for measuring, since it may write a key twice. Does not close its target.
  */
 public final class PatientTarget implements Target {
-    private static final Set<String> PASSING = Set.of("OVERLOADED", "DEADLINE", "QUORUM_NOT_MET", "NOT_ENOUGH_REPLICAS_ALIVE");
+    private static final Set<String> PASSING =
+            Set.of("OVERLOADED", "DEADLINE", "QUORUM_NOT_MET", "NOT_ENOUGH_REPLICAS_ALIVE");
     private static final long PAUSE_MILLIS = 100;
     /** Nodes that fail an operation for so long do not recover, so no further one is retried. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);

@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.proto.files.CheckedJson;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurableFiles;
@@ -14,6 +13,7 @@ import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Feed;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
+import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.proto.files.CheckedJson;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Part;
+import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,11 +1,11 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.proto.files.CheckedJson;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Part;
+import dev.quorate.proto.files.CheckedJson;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,10 +1,10 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.RestoreProgress;
+import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

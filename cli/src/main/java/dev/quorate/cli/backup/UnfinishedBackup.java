@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.proto.files.CheckedJson;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurableFiles;
@@ -11,6 +10,7 @@ import dev.quorate.proto.backup.v1.CreateProgress;
 import dev.quorate.proto.backup.v1.Feed;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
+import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -99,7 +99,8 @@ final class SnapshotCreateCommand extends KvctlCommand {
             say("warning: the snapshot may lack acknowledged writes to " + String.join(", ", incomplete)
                     + ", and may have values that were deleted there. Its restore needs --unsafe too");
         } else if (!taken.missing().isEmpty() || taken.verdict().getRecoveringCount() > 0) {
-            say("the other parts have every strict write that its bucket's W has acknowledged, but a restore may need all of them");
+            say(
+                    "the other parts have every strict write that its bucket's W has acknowledged, but a restore may need all of them");
         }
         say("snapshot " + name + " of " + taken.start() + " has "
                 + Quantities.count(taken.parts().size(), "part") + " with " + Quantities.bytes(taken.bytes()));

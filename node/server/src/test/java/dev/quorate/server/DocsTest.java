@@ -66,8 +66,8 @@ class DocsTest {
             assertThat(found("(quorate_[a-z][a-z_]+)", page))
                     .as("%s", page)
                     // kvctl has those.
-                    .filteredOn(name ->
-                            !metrics.contains(name) && !name.matches("quorate_(backup|snapshot|machines|autoscale|redis).*"))
+                    .filteredOn(name -> !metrics.contains(name)
+                            && !name.matches("quorate_(backup|snapshot|machines|autoscale|redis).*"))
                     .isEmpty();
             assertThat(found("`((?:storage|replication|handoff|transfer|limits|listen|join)\\.[a-zA-Z]+)`", page))
                     .as("%s", page)

@@ -57,8 +57,8 @@ class ArchitectureTest {
             Map.entry("coordination", 7),
             Map.entry("transfer", 7),
             Map.entry("lifecycle", 7),
-            Map.entry("snapshot", 7),
-            Map.entry("", 8));
+            Map.entry("snapshot", 8),
+            Map.entry("", 9));
 
     private static final String COORDINATION = CORE + ".coordination";
 

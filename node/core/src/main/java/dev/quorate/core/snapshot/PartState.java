@@ -1,23 +1,19 @@
 package dev.quorate.core.snapshot;
 
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.storage.ShardEntries;
-import dev.quorate.core.storage.SlotSet;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.topology.RestoredRing;
+import dev.quorate.core.transfer.HeldSlots;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** The ring of a part, and its report. Both come from the copy and not from the running node, whose state may have changed since (rules.md B2). */
 public record PartState(RingState ring, PartReport report) {
-    /** Each loop's slots of which it may have records, as {@code HeldSlots} stores them: the last bit that is set marks the number of slots. */
-    private static final Bytes HELD_SLOTS = Bytes.utf8("held-slots");
-
     /**
      * @param first the ring with which the node was founded or admitted, which its storage does not hold
      * @param recovers false if the node's configuration lets no slot count as recovering
@@ -44,12 +40,7 @@ public record PartState(RingState ring, PartReport report) {
         SlotTable table = entries.ring().table();
         BitSet slots = new BitSet();
         IntStream.range(0, table.slots()).filter(slot -> table.owns(node, slot)).forEach(slots::set);
-        for (Bytes stored : entries.take(HELD_SLOTS)) {
-            BitSet held = BitSet.valueOf(stored.unsafeArray());
-            int slotsThen = held.length() - 1;
-            held.clear(slotsThen);
-            slots.andNot(new SlotSet(held, Integer.numberOfTrailingZeros(slotsThen)).splitInto(table.log2Slots()));
-        }
+        slots.andNot(HeldSlots.storedIn(entries));
         return slots;
     }
 }

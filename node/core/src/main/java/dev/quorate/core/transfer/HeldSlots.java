@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * removed when a purge has found none. So a restarted node knows which slots it has left to clear, and does not take
  * slots with hints only for such ones. Confined to the event loop.
  */
-final class HeldSlots {
+public final class HeldSlots {
     private static final Bytes KEY = Bytes.utf8("held-slots");
 
     private final Storage storage;
@@ -87,6 +87,14 @@ final class HeldSlots {
                 entries.put(range, KEY, encode(SlotSet.within(range, log2Slots, former)));
             }
         }
+    }
+
+    /** Those of all loops, among the entries of a copied table. */
+    public static BitSet storedIn(ShardEntries entries) {
+        List<SlotSet> ofLoops =
+                entries.take(KEY).stream().map(HeldSlots::decode).toList();
+        return SlotSet.within(ShardRange.ALL, entries.ring().table().log2Slots(), ofLoops)
+                .slots();
     }
 
     /** One more bit, the last that is set, marks the number of slots. */

@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
 /** {@code kvnode}: runs a node, and checks and prints its configuration. */
 @Command(
         name = "kvnode",
-        description = "Runs a Quorate node, creates and checks its configuration, and restores its data from a snapshot.",
+        description =
+                "Runs a Quorate node, creates and checks its configuration, and restores its data from a snapshot.",
         versionProvider = Kvnode.Version.class,
         mixinStandardHelpOptions = true,
         subcommands = {Kvnode.RunCommand.class, Kvnode.Config.class, RestoreCommand.class},

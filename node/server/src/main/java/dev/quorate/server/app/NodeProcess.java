@@ -1,7 +1,5 @@
 package dev.quorate.server.app;
 
-import dev.quorate.server.storage.snapshot.PartRestore;
-import dev.quorate.server.grpc.admin.SnapshotGrpcService;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
@@ -31,6 +29,7 @@ import dev.quorate.server.grpc.admin.LinkGrpcService;
 import dev.quorate.server.grpc.admin.NodeGrpcService;
 import dev.quorate.server.grpc.admin.RepairGrpcService;
 import dev.quorate.server.grpc.admin.SecurityGrpcService;
+import dev.quorate.server.grpc.admin.SnapshotGrpcService;
 import dev.quorate.server.grpc.admin.UserGrpcService;
 import dev.quorate.server.grpc.calls.ExpectedCluster;
 import dev.quorate.server.grpc.join.FoundingGrpcService;
@@ -42,6 +41,7 @@ import dev.quorate.server.metrics.NodeMetrics;
 import dev.quorate.server.storage.FormerData;
 import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.engine.LmdbStorage;
+import dev.quorate.server.storage.snapshot.PartRestore;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.FounderFile;
 import dev.quorate.server.system.IdentityException;
@@ -319,7 +319,8 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    private List<BindableService> adminServices(ClusterSettings cluster, AddressBook addressBook, IdentityFile identity) {
+    private List<BindableService> adminServices(
+            ClusterSettings cluster, AddressBook addressBook, IdentityFile identity) {
         LoopAdapters first = adapters.get(0);
         ServerContext context = first.context;
         long transferBytesPerSecond = settings.transfer().bytesPerSecond();
@@ -342,7 +343,8 @@ public final class NodeProcess implements AutoCloseable {
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
                         new HintGrpcService(self, core, context.defects()),
-                        new SnapshotGrpcService(cluster, version(), identity::startNo, core, storage.snapshots(), context),
+                        new SnapshotGrpcService(
+                                cluster, version(), identity::startNo, core, storage.snapshots(), context),
                         new NodeGrpcService(
                                 self.toString(),
                                 version(),

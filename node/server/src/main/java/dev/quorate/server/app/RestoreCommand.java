@@ -118,8 +118,9 @@ final class RestoreCommand extends CommandBase {
             throw usageError("Missing FOLDER, or --node for a member without a part");
         }
         if (plan.withParts().contains(wanted)) {
-            throw new IOException(planFile + " restores " + wanted + " from its part. Nothing was written. Next: name the"
-                    + " folder of that part; if it is lost, write a new plan without it, and restore all nodes by that");
+            throw new IOException(
+                    planFile + " restores " + wanted + " from its part. Nothing was written. Next: name the"
+                            + " folder of that part; if it is lost, write a new plan without it, and restore all nodes by that");
         }
         return wanted;
     }
@@ -127,8 +128,9 @@ final class RestoreCommand extends CommandBase {
     private ListedPart partIn(Path place, PlannedCluster plan, @Nullable NodeId wanted) throws IOException {
         List<Path> lists = Files.isDirectory(place) ? new PartFolder(place).lists() : List.of(place);
         if (lists.isEmpty()) {
-            throw new IOException(place + " has no list of a part, a file such as " + plan.snapshotName() + ".n1."
-                    + plan.snapshotId() + ".json. Nothing was written. Next: name the folder of one node's part, or copy it again");
+            throw new IOException(
+                    place + " has no list of a part, a file such as " + plan.snapshotName() + ".n1." + plan.snapshotId()
+                            + ".json. Nothing was written. Next: name the folder of one node's part, or copy it again");
         }
         // A folder may hold the parts of many snapshots, and a damaged list of another one is no obstacle.
         List<Path> named = lists.stream()
@@ -185,14 +187,17 @@ final class RestoreCommand extends CommandBase {
         Path folder = folderOf(part);
         String ofTables = PartCheck.ofTables(folder, part.files().tables());
         if (ofTables != null) {
-            throw new IOException(ofTables + ". Nothing was written. Next: copy it again, or write a new plan without the part of "
-                    + part.node());
+            throw new IOException(
+                    ofTables + ". Nothing was written. Next: copy it again, or write a new plan without the part of "
+                            + part.node());
         }
         if (salvage) {
             return;
         }
         List<String> findings = PartCheck.ofRuns(
-                folder, part.files().runs(), new ByteProgress("verified", part.files().bytes(), stderr()));
+                folder,
+                part.files().runs(),
+                new ByteProgress("verified", part.files().bytes(), stderr()));
         if (!findings.isEmpty()) {
             int more = findings.size() - MOST_FINDINGS;
             throw new IOException(findings.stream().limit(MOST_FINDINGS).collect(Collectors.joining(";\n  "))

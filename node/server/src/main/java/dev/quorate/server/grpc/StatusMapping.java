@@ -1,12 +1,12 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.core.model.NodeId;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;

@@ -123,9 +123,10 @@ public final class IdentityFile implements BootSource {
     private static void refuseStranger(Path file, Identity found, String clusterId, NodeId node)
             throws IdentityException {
         if (!found.clusterId().equals(clusterId)) {
-            throw new IdentityException(file.getParent() + " has the data of cluster " + found.clusterId()
-                    + ", and the configuration is for cluster " + clusterId
-                    + ": set storage.dir to this cluster's directory, or to an empty one. A directory that 'kvnode restore' has filled needs a configuration with 'join'");
+            throw new IdentityException(
+                    file.getParent() + " has the data of cluster " + found.clusterId()
+                            + ", and the configuration is for cluster " + clusterId
+                            + ": set storage.dir to this cluster's directory, or to an empty one. A directory that 'kvnode restore' has filled needs a configuration with 'join'");
         }
         if (!found.node().equals(node.toString())) {
             throw new IdentityException(file.getParent() + " has the data of node " + found.node()

@@ -5,9 +5,6 @@ import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
-import dev.quorate.proto.kv.v1.GetResponse;
-import dev.quorate.proto.kv.v1.Sibling;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.AwaitSnapshotRequest;
 import dev.quorate.proto.admin.v1.AwaitSnapshotResponse;
@@ -24,13 +21,16 @@ import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.snapshot.PartFolder;
 import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -71,7 +71,10 @@ class RestoreCommandTest {
                 awaitNodes().until(() -> nodes.metric(node, "quorate_storage_only_runs") == 1);
             }
             for (int key = 0; key < KEYS; key++) {
-                PutRequest put = PutRequest.newBuilder().setKey(key(key)).setValue(key(key)).build();
+                PutRequest put = PutRequest.newBuilder()
+                        .setKey(key(key))
+                        .setValue(key(key))
+                        .build();
                 outlast(() -> nodes.kv(1).put(put));
             }
             List<PartReport> reports = new ArrayList<>();
@@ -86,12 +89,16 @@ class RestoreCommandTest {
             for (int number : List.of(1, 2, 3, 1)) {
                 FinishSnapshotResponse response = service(nodes, number).finishSnapshot(finish(reports));
                 assertThat(response.getVerdict()).isEqualTo(SnapshotVerdict.SNAPSHOT_VERDICT_SOUND);
-                assertThat(response.getFinished().getFolder()).isEqualTo(part(number).toString());
+                assertThat(response.getFinished().getFolder())
+                        .isEqualTo(part(number).toString());
             }
             assertThatThrownBy(() -> take(nodes, 1))
                     .hasMessageContaining("FAILED_PRECONDITION: Node n1 refused: it has a snapshot of that name");
             assertThatThrownBy(() -> service(nodes, 1)
-                            .beginSnapshot(BeginSnapshotRequest.newBuilder().setName("../lmdb").setId(ID).build()))
+                            .beginSnapshot(BeginSnapshotRequest.newBuilder()
+                                    .setName("../lmdb")
+                                    .setId(ID)
+                                    .build()))
                     .hasMessageContaining("INVALID_ARGUMENT");
             assertThat(nodes.metric(1, "quorate_storage_snapshots")).isOne();
             assertThat(nodes.fatal).isEmpty();
@@ -110,7 +117,8 @@ class RestoreCommandTest {
             nodes.startAll(this::joiningFile);
             assertServesAllKeys(nodes);
             nodes.awaitReady();
-            ClusterServiceGrpc.newBlockingStub(nodes.admin(3)).pauseTransfers(PauseTransfersRequest.getDefaultInstance());
+            ClusterServiceGrpc.newBlockingStub(nodes.admin(3))
+                    .pauseTransfers(PauseTransfersRequest.getDefaultInstance());
             assertThat(nodes.metric(3, "quorate_ring_generation")).isOne();
             assertThat(restore(1, plan, part(1))).isZero();
             assertThat(printed.toString()).contains("is restored already");
@@ -164,7 +172,8 @@ class RestoreCommandTest {
         Path ofOther = new PartFolder(part(2)).lists().get(0);
         Files.copy(ofOther, copy.resolve(ofOther.getFileName()));
         assertRefused(restore(1, plan, copy), "choose one with --node");
-        assertRefused(restore(1, plan, copy, "--node", "n2"), list(2).getTables().getPath() + " is missing");
+        assertRefused(
+                restore(1, plan, copy, "--node", "n2"), list(2).getTables().getPath() + " is missing");
         Files.writeString(list, Files.readString(list).replace("friday", "monday"));
         assertRefused(restore(1, plan, list), list + " is damaged or edited");
         assertRefused(restore(1, folder, copy), folder + " is a folder");
@@ -195,7 +204,8 @@ class RestoreCommandTest {
     private static void assertServesAllKeys(LocalNodes nodes) {
         for (int key = 0; key < KEYS; key++) {
             GetRequest get = GetRequest.newBuilder().setKey(key(key)).build();
-            GetResponse first = awaitNodes().ignoreExceptions().until(() -> nodes.kv(3).get(get), answer -> true);
+            GetResponse first =
+                    awaitNodes().ignoreExceptions().until(() -> nodes.kv(3).get(get), answer -> true);
             assertThat(first.getSiblingsList()).extracting(Sibling::getValue).containsOnly(get.getKey());
         }
     }
@@ -205,15 +215,24 @@ class RestoreCommandTest {
     }
 
     private static PartReport take(LocalNodes nodes, int number) {
-        service(nodes, number).beginSnapshot(BeginSnapshotRequest.newBuilder().setName("friday").setId(ID).build());
-        AwaitSnapshotRequest request = AwaitSnapshotRequest.newBuilder().setId(ID).build();
+        service(nodes, number)
+                .beginSnapshot(BeginSnapshotRequest.newBuilder()
+                        .setName("friday")
+                        .setId(ID)
+                        .build());
+        AwaitSnapshotRequest request =
+                AwaitSnapshotRequest.newBuilder().setId(ID).build();
         return awaitNodes()
                 .until(() -> service(nodes, number).awaitSnapshot(request), AwaitSnapshotResponse::hasReport)
                 .getReport();
     }
 
     private static FinishSnapshotRequest finish(List<PartReport> reports) {
-        return FinishSnapshotRequest.newBuilder().setName("friday").setId(ID).addAllReports(reports).build();
+        return FinishSnapshotRequest.newBuilder()
+                .setName("friday")
+                .setId(ID)
+                .addAllReports(reports)
+                .build();
     }
 
     private static Path part(int number) {
@@ -221,7 +240,8 @@ class RestoreCommandTest {
     }
 
     private static SnapshotList list(int number) throws IOException {
-        return CheckedJson.read(new PartFolder(part(number)).lists().get(0), SnapshotList.newBuilder()).build();
+        return CheckedJson.read(new PartFolder(part(number)).lists().get(0), SnapshotList.newBuilder())
+                .build();
     }
 
     private Path copyOf(Path part) throws IOException {

@@ -72,25 +72,33 @@ public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServi
             Answers.fail(observer, StatusMapping.snapshotRefused(cluster.node(), obstacle));
             return;
         }
-        answer(observer, core.prepareSnapshot().thenCompose(prepared -> snapshots.call(() -> {
-            snapshots.begin(new PartName(request.getName(), cluster.node(), request.getId()));
-            return BeginSnapshotResponse.getDefaultInstance();
-        })));
+        answer(
+                observer,
+                core.prepareSnapshot()
+                        .thenCompose(prepared -> snapshots.call(() -> {
+                            snapshots.begin(new PartName(request.getName(), cluster.node(), request.getId()));
+                            return BeginSnapshotResponse.getDefaultInstance();
+                        })));
     }
 
     @Override
     public void awaitSnapshot(AwaitSnapshotRequest request, StreamObserver<AwaitSnapshotResponse> observer) {
-        answer(observer, snapshots.whenTaken(request.getId(), LONGEST_WAIT).thenCompose(waited -> snapshots.call(() -> {
-            Snapshots.PartProgress progress = snapshots.progress(request.getId());
-            AwaitSnapshotResponse.Builder response = AwaitSnapshotResponse.newBuilder()
-                    .setCopiedEntries(progress.copiedEntries())
-                    .setTotalEntries(progress.totalEntries());
-            TakenPart taken = progress.taken();
-            if (taken != null) {
-                response.setReport(SnapshotCodec.message(core.stateOfPart(taken.meta()).report()));
-            }
-            return response.build();
-        })));
+        answer(
+                observer,
+                snapshots
+                        .whenTaken(request.getId(), LONGEST_WAIT)
+                        .thenCompose(waited -> snapshots.call(() -> {
+                            Snapshots.PartProgress progress = snapshots.progress(request.getId());
+                            AwaitSnapshotResponse.Builder response = AwaitSnapshotResponse.newBuilder()
+                                    .setCopiedEntries(progress.copiedEntries())
+                                    .setTotalEntries(progress.totalEntries());
+                            TakenPart taken = progress.taken();
+                            if (taken != null) {
+                                response.setReport(SnapshotCodec.message(
+                                        core.stateOfPart(taken.meta()).report()));
+                            }
+                            return response.build();
+                        })));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package dev.quorate.server.storage.damage;
 
-import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.LmdbFile;
@@ -11,7 +9,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;

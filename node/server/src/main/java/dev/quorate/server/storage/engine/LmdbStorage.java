@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.server.storage.snapshot.Snapshots;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -29,6 +28,7 @@ import dev.quorate.server.storage.memtable.Checkpoints;
 import dev.quorate.server.storage.memtable.MemoryTable;
 import dev.quorate.server.storage.memtable.MemoryTables;
 import dev.quorate.server.storage.runs.RunDisk;
+import dev.quorate.server.storage.snapshot.Snapshots;
 import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.server.storage.snapshot.Snapshots;
-import dev.quorate.server.storage.lmdb.LmdbReader;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.StorageFailedException;
@@ -26,6 +24,7 @@ import dev.quorate.server.storage.damage.DataFileRepair;
 import dev.quorate.server.storage.damage.Salvage;
 import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.lmdb.LmdbDamage;
+import dev.quorate.server.storage.lmdb.LmdbReader;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.memtable.Checkpoints;
 import dev.quorate.server.storage.memtable.MemoryTables;
@@ -34,6 +33,7 @@ import dev.quorate.server.storage.runs.MergePolicy;
 import dev.quorate.server.storage.runs.Merger;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.runs.RunFolder;
+import dev.quorate.server.storage.snapshot.Snapshots;
 import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.server.storage.space.SpaceKeeper;
 import dev.quorate.server.system.DamageAdvice;

@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.lmdb;
 
-import java.util.concurrent.Semaphore;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.ShardEntries;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;

@@ -1,8 +1,8 @@
 package dev.quorate.server.storage.snapshot;
 
-import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
+import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.lmdb.PinnedTables;
 import dev.quorate.server.storage.runs.RunFolder;
@@ -52,7 +52,13 @@ final class PartCopy {
     private final List<PartFiles.LinkedRun> runs = new ArrayList<>();
     private long workingSinceNanos;
 
-    PartCopy(PartName name, PartFolder folder, LmdbTables tables, DiskSpace disk, Headroom room, Snapshots.LogFlushes flushes) {
+    PartCopy(
+            PartName name,
+            PartFolder folder,
+            LmdbTables tables,
+            DiskSpace disk,
+            Headroom room,
+            Snapshots.LogFlushes flushes) {
         this.name = name;
         this.folder = folder;
         this.tables = tables;
@@ -149,7 +155,8 @@ final class PartCopy {
     }
 
     private void link(Path file, RunInfo run) throws IOException {
-        String path = RunFolder.NAME + "/" + nameOf(run, Files.getLastModifiedTime(file).toMillis());
+        String path = RunFolder.NAME + "/"
+                + nameOf(run, Files.getLastModifiedTime(file).toMillis());
         try {
             Files.createLink(folder.path().resolve(path), file);
         } catch (FileSystemException | UnsupportedOperationException refused) {

@@ -1,9 +1,9 @@
 package dev.quorate.server.storage.snapshot;
 
-import dev.quorate.server.storage.lmdb.TablesCopy;
-import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.FileTree;
+import dev.quorate.server.storage.lmdb.TablesCopy;
+import dev.quorate.server.storage.runs.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -51,7 +51,8 @@ public record PartFolder(Path path) {
     boolean hasOnlyFilesOfAPart() throws IOException {
         return filesIn(path).stream()
                 .map(file -> String.valueOf(file.getFileName()))
-                .allMatch(file -> file.equals(RunFolder.NAME) || file.equals(TablesCopy.FOLDER) || file.startsWith(name() + "."));
+                .allMatch(file ->
+                        file.equals(RunFolder.NAME) || file.equals(TablesCopy.FOLDER) || file.startsWith(name() + "."));
     }
 
     /** The list goes first, so that a crash leaves an unfinished part and not an incomplete one. */

@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.snapshot;
 
-import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
@@ -8,6 +7,7 @@ import dev.quorate.server.storage.DirectoryLock;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.FormerData;
 import dev.quorate.server.storage.LmdbFile;
+import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.lmdb.RestoredTables;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.runs.RunFolder;
@@ -61,8 +61,9 @@ public final class PartRestore implements AutoCloseable {
     public static void requireEmpty(Path directory) throws IOException {
         List<Path> found = isUnderWay(directory) ? List.of() : FormerData.filesOfNode(directory);
         if (!found.isEmpty()) {
-            throw new IOException(directory + " has the files of a node, such as " + found.get(0)
-                    + ". Nothing was written. Next: name an empty directory with --dir, or stop that node and move its files away");
+            throw new IOException(
+                    directory + " has the files of a node, such as " + found.get(0)
+                            + ". Nothing was written. Next: name an empty directory with --dir, or stop that node and move its files away");
         }
     }
 
@@ -82,7 +83,9 @@ public final class PartRestore implements AutoCloseable {
 
     private void clear(String source) throws IOException {
         Path mark = directory.resolve(MARK);
-        boolean sameSource = !source.isEmpty() && Files.exists(mark) && Files.readString(mark).equals(source);
+        boolean sameSource = !source.isEmpty()
+                && Files.exists(mark)
+                && Files.readString(mark).equals(source);
         for (Path file : FormerData.filesOfNode(directory)) {
             if (!sameSource || !file.equals(lmdb)) {
                 FileTree.delete(file);
@@ -144,8 +147,9 @@ public final class PartRestore implements AutoCloseable {
     private void requireRoom(long bytes) throws IOException {
         long freeBytes = directory.toFile().getUsableSpace();
         if (bytes > freeBytes) {
-            throw new IOException("the restore needs %d MiB more in %s, which has %d MiB free. Next: free or add space, and run the same command again"
-                    .formatted((bytes >> 20) + 1, directory, freeBytes >> 20));
+            throw new IOException(
+                    "the restore needs %d MiB more in %s, which has %d MiB free. Next: free or add space, and run the same command again"
+                            .formatted((bytes >> 20) + 1, directory, freeBytes >> 20));
         }
     }
 

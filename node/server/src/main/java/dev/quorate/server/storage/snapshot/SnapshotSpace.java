@@ -30,8 +30,9 @@ public record SnapshotSpace(List<PartSize> parts, long ownBytes) {
             all.putAll(sizes);
             sizes.keySet().forEach(file -> users.merge(file, 1, Integer::sum));
         }
-        Set<Object> inUse =
-                live == null || folders.isEmpty() ? Set.of() : FileTree.sizes(live).keySet();
+        Set<Object> inUse = live == null || folders.isEmpty()
+                ? Set.of()
+                : FileTree.sizes(live).keySet();
         all.keySet().removeAll(inUse);
         List<PartSize> parts = new ArrayList<>();
         for (int i = 0; i < folders.size(); i++) {

@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.snapshot;
 
-import java.util.concurrent.CancellationException;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -137,8 +137,9 @@ public final class Snapshots {
         }
         PartFolder part = folderOf(name.snapshot());
         if (part.isFinished() || !part.hasOnlyFilesOfAPart()) {
-            throw new IOException("it has a snapshot of that name. Choose another name, or remove it with 'kvctl snapshot rm "
-                    + name.snapshot() + "'");
+            throw new IOException(
+                    "it has a snapshot of that name. Choose another name, or remove it with 'kvctl snapshot rm "
+                            + name.snapshot() + "'");
         }
         discardUnfinished();
         requireRoom();
@@ -155,10 +156,12 @@ public final class Snapshots {
 
     private void requireRoom() throws IOException {
         if (room.conversion() != null || !tables.isTreeEmpty()) {
-            throw new IOException("it is converting its records to sorted runs. 'kvctl node status' shows how far that is");
+            throw new IOException(
+                    "it is converting its records to sorted runs. 'kvctl node status' shows how far that is");
         }
         if (PartFolder.allIn(folder).size() >= MOST) {
-            throw new IOException("it has " + MOST + " snapshots, which is the limit. Remove one with 'kvctl snapshot rm'");
+            throw new IOException(
+                    "it has " + MOST + " snapshots, which is the limit. Remove one with 'kvctl snapshot rm'");
         }
         long neededBytes = tables.sizes().liveMainBytes();
         long freeBytes = Math.max(0, disk.measure() - PartCopy.leastFreeBytes(disk) - room.missingSpareBytes());
@@ -276,7 +279,8 @@ public final class Snapshots {
 
     void discardIfIdleFor(Duration time) throws IOException, InterruptedException {
         if (unfinished != null && System.nanoTime() - awaitedAtNanos >= time.toNanos()) {
-            LOG.info("deleting the unfinished part of snapshot {}, whose command has ended", unfinished.name.snapshot());
+            LOG.info(
+                    "deleting the unfinished part of snapshot {}, whose command has ended", unfinished.name.snapshot());
             discardUnfinished();
         }
     }

@@ -235,7 +235,8 @@ public final class Headroom {
         long needed = isShort ? reserve + reserve / MARGIN_PART : reserve;
         if (free < needed) {
             return "puts are refused: %s has room for %d MiB of data, and the last %d MiB (storage.reserve) are reserved for deletes. Next: free at least %d MiB there, add disk space, or delete keys"
-                    .formatted(disk.directory(), mib(Math.max(0, free)), mib(reserve), mib(needed - free) + 1) + ofSnapshots();
+                            .formatted(disk.directory(), mib(Math.max(0, free)), mib(reserve), mib(needed - free) + 1)
+                    + ofSnapshots();
         }
         if (failure != null) {
             return unwritable("puts", failure, "if a quota is used up, raise it, free space or delete keys");
@@ -245,7 +246,8 @@ public final class Headroom {
 
     private String unwritable(String refused, Exception failure, String advice) {
         return "%s are refused: %s cannot be written, although %d MiB are free: %s. Next: %s; if no inodes are left (df -i), delete files; if too many files are open, raise ulimit -n; if the file system became read-only, check and mount it again, and restart the node"
-                .formatted(refused, disk.directory(), mib(disk.freeBytes()), failure.getMessage(), advice) + ofSnapshots();
+                        .formatted(refused, disk.directory(), mib(disk.freeBytes()), failure.getMessage(), advice)
+                + ofSnapshots();
     }
 
     /** While they exist, deleting keys frees nothing. */
@@ -253,7 +255,8 @@ public final class Headroom {
         long bytes = snapshotBytes;
         return bytes == 0
                 ? ""
-                : ". Snapshots keep %d MiB there: see 'kvctl snapshot ls', and remove them first".formatted(mib(bytes) + 1);
+                : ". Snapshots keep %d MiB there: see 'kvctl snapshot ls', and remove them first"
+                        .formatted(mib(bytes) + 1);
     }
 
     private static long mib(long bytes) {

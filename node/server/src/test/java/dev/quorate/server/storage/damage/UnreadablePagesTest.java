@@ -30,7 +30,8 @@ class UnreadablePagesTest {
             };
             try (FileChannel copy = FileChannel.open(
                     file.resolveSibling("copy"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                assertThat(UnreadablePages.copyReadable(disk, content.length, copy)).isEqualTo(PAGE);
+                assertThat(UnreadablePages.copyReadable(disk, content.length, copy))
+                        .isEqualTo(PAGE);
             }
             assertThat(UnreadablePages.replaceByZeros(disk, channel, content.length + 90))
                     .isEqualTo(PAGE + 90);
@@ -39,7 +40,8 @@ class UnreadablePagesTest {
         Arrays.fill(content, 260 * PAGE, 261 * PAGE, (byte) 0);
         assertThat(Arrays.mismatch(Files.readAllBytes(file), Arrays.copyOf(content, content.length + 90)))
                 .isEqualTo(-1);
-        assertThat(Arrays.mismatch(Files.readAllBytes(file.resolveSibling("copy")), content)).isEqualTo(-1);
+        assertThat(Arrays.mismatch(Files.readAllBytes(file.resolveSibling("copy")), content))
+                .isEqualTo(-1);
     }
 
     @Test

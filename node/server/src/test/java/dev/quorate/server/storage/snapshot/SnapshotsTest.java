@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -27,6 +26,7 @@ import dev.quorate.server.storage.TestLoop;
 import dev.quorate.server.storage.engine.EngineAccess;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.storage.runs.RunDisk;
+import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -72,7 +72,8 @@ class SnapshotsTest {
     void open() throws IOException {
         folder = FastDirectory.create("snapshots");
         storage = open("live", RunDisk.REAL);
-        commit(storage, WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {Feature.LATEST_LEVEL})));
+        commit(storage, WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {Feature.LATEST_LEVEL
+        })));
     }
 
     @AfterEach
@@ -232,10 +233,12 @@ class SnapshotsTest {
         await().untilAsserted(() -> assertThat(space().ownBytes()).isEqualTo(ownFiles(one) + ownFiles(two) + runBytes));
         assertThat(space().parts().get(0).ownBytes()).isEqualTo(ownFiles(one));
         assertThat(call(() -> snapshots().remove("two"))).isTrue();
-        assertThat(space().parts()).singleElement().satisfies(part -> assertThat(part.ownBytes())
-                .isEqualTo(part.bytes())
-                .isEqualTo(ownFiles(one) + runBytes)
-                .isEqualTo(EngineAccess.roomOf(storage).snapshotBytes()));
+        assertThat(space().parts())
+                .singleElement()
+                .satisfies(part -> assertThat(part.ownBytes())
+                        .isEqualTo(part.bytes())
+                        .isEqualTo(ownFiles(one) + runBytes)
+                        .isEqualTo(EngineAccess.roomOf(storage).snapshotBytes()));
         Headroom room = EngineAccess.roomOf(storage);
         // The storage's own threads find that the log is not blocked.
         await().untilAsserted(() -> {
@@ -422,10 +425,12 @@ class SnapshotsTest {
             Map<Table, Map<Bytes, Bytes>> expected = Map.of(Table.DATA, new TreeMap<>(), Table.ORDER, new TreeMap<>());
             for (int number = 0; number < count; number++) {
                 for (WriteBatch.TableMutation change : batch(number).changes()) {
-                    expected.getOrDefault(change.table(), new TreeMap<>()).compute(change.key(), (key, old) -> change.value());
+                    expected.getOrDefault(change.table(), new TreeMap<>())
+                            .compute(change.key(), (key, old) -> change.value());
                 }
             }
-            expected.forEach((table, entries) -> assertThat(all(restored, table)).isEqualTo(entries));
+            expected.forEach(
+                    (table, entries) -> assertThat(all(restored, table)).isEqualTo(entries));
             return count;
         } finally {
             EngineAccess.halt(restored);
