@@ -14,40 +14,37 @@ type entryJSON[T any] struct {
 	Partial   bool     `json:"partial,omitempty"`
 	Version   uint64   `json:"version,omitempty,string"`
 	ExpiresAt string   `json:"expiresAt,omitempty"`
-	Context   []byte   `json:"context,omitempty"`
 }
 
-// MarshalJSON writes the key and the decoded value; docs/sdks.md lists the fields. It also writes the
-// Context, so that a Versioned that was read from this JSON still serves a conditional write.
-func (v Versioned[T]) MarshalJSON() ([]byte, error) {
-	return v.marshal(nil, v.Context)
+// EntryJSON returns the key and the decoded value as JSON; docs/sdks.md lists the fields. It fails if the
+// codec does. Versioned has neither MarshalJSON nor String, since a struct that embeds it would inherit
+// them and lose its own fields. So [json.Marshal] writes its exported fields, without the value.
+func (v Versioned[T]) EntryJSON() (json.RawMessage, error) {
+	return v.marshal(nil)
 }
 
-// String shows the key and the decoded value, or why that cannot be decoded.
-func (v Versioned[T]) String() string {
-	return v.show(nil)
+// EntryJSON returns the key, the sort key and the decoded value as JSON; docs/sdks.md lists the fields.
+func (e PartitionEntry[T]) EntryJSON() (json.RawMessage, error) {
+	return e.marshal(&e.SortKey)
 }
 
-// MarshalJSON writes the key, the sort key and the decoded value; docs/sdks.md lists the fields.
+// MarshalJSON writes what [PartitionEntry.EntryJSON] returns. To write fields of your own beside an entry,
+// give it a named field in your struct, since a struct that embeds it inherits this method.
 func (e PartitionEntry[T]) MarshalJSON() ([]byte, error) {
-	return e.marshal(&e.SortKey, nil)
+	return e.EntryJSON()
 }
 
 // String shows the key, the sort key and the decoded value, or why that cannot be decoded.
 func (e PartitionEntry[T]) String() string {
-	return e.show(&e.SortKey)
-}
-
-func (v Versioned[T]) show(sortKey *SortKey) string {
-	text, err := v.marshal(sortKey, nil)
+	text, err := e.EntryJSON()
 	if err != nil {
-		return fmt.Sprintf(`{"key":%q,"error":%q}`, v.Key, err)
+		return fmt.Sprintf(`{"key":%q,"error":%q}`, e.Key, err)
 	}
 	return string(text)
 }
 
-func (v Versioned[T]) marshal(sortKey *SortKey, context []byte) ([]byte, error) {
-	fields := entryJSON[T]{Key: v.Key, SortKey: sortKey, Partial: v.Partial, Version: v.Version(), Context: context}
+func (v Versioned[T]) marshal(sortKey *SortKey) ([]byte, error) {
+	fields := entryJSON[T]{Key: v.Key, SortKey: sortKey, Partial: v.Partial, Version: v.Version()}
 	if at, expires := v.ExpiresAt(); expires {
 		fields.ExpiresAt = at.UTC().Format("2006-01-02T15:04:05.000Z")
 	}

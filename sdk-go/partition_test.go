@@ -92,14 +92,31 @@ func TestTrimDeletesNothingFromAShortPartition(t *testing.T) {
 
 func TestAnEntryCanBePrintedAndReturnedAsJSON(t *testing.T) {
 	one := NewVersioned("a/7", State[string]{Siblings: []string{""}, Version: 1 << 60, ExpiresAt: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)})
-	for entry, want := range map[any]string{
-		&PartitionEntry[string]{one, NumberKey(7)}:                                `{"key":"a/7","sortKey":7,"value":"","version":"1152921504606846976","expiresAt":"2030-01-01T00:00:00.000Z"}`,
-		new(NewVersioned("bob", State[[]byte]{Siblings: [][]byte{{255}, {'a'}}})): `{"key":"bob","siblings":["/w==","YQ=="]}`,
-		new(NewVersioned("gone", State[int]{})):                                   `{"key":"gone"}`,
+	listed := &PartitionEntry[string]{one, NumberKey(7)}
+	const whole = `{"key":"a/7","sortKey":7,"value":"","version":"1152921504606846976","expiresAt":"2030-01-01T00:00:00.000Z"}`
+	if text, err := json.Marshal(listed); err != nil || string(text) != whole || fmt.Sprint(listed) != whole {
+		t.Errorf("got %s, %v and %v, want %s", text, listed, err, whole)
+	}
+	for want, entryJSON := range map[string]func() (json.RawMessage, error){
+		whole: listed.EntryJSON,
+		`{"key":"bob","siblings":["/w==","YQ=="]}`: NewVersioned("bob", State[[]byte]{Siblings: [][]byte{{255}, {'a'}}}).EntryJSON,
+		`{"key":"gone"}`: NewVersioned("gone", State[int]{}).EntryJSON,
 	} {
-		if text, err := json.Marshal(entry); err != nil || string(text) != want || fmt.Sprint(entry) != want {
-			t.Errorf("got %s, %v and %v, want %s", text, entry, err, want)
+		if text, err := entryJSON(); err != nil || string(text) != want {
+			t.Errorf("got %s and %v, want %s", text, err, want)
 		}
+	}
+}
+
+func TestAStructThatEmbedsAVersionedKeepsAllFieldsEvenIfTheCodecFails(t *testing.T) {
+	row := struct {
+		Versioned[int64]
+		Owner string
+	}{newVersioned(Integer(), "views", &kvpb.GetResponse{Context: []byte("seen"), Siblings: []*kvpb.Sibling{{Value: []byte("1_000")}}}), "alice"}
+	text, err := json.Marshal(row)
+	noError(t, err)
+	if string(text) != `{"Key":"views","Context":"c2Vlbg==","Partial":false,"Owner":"alice"}` || !strings.Contains(fmt.Sprint(row), "alice") {
+		t.Errorf("got %s and %v", text, row)
 	}
 }
 
@@ -114,7 +131,7 @@ func TestAContextSurvivesJSON(t *testing.T) {
 }
 
 func TestAnEntryThatCannotBeDecodedCanStillBePrinted(t *testing.T) {
-	broken := newVersioned(Integer(), "views", &kvpb.GetResponse{Siblings: []*kvpb.Sibling{{Value: []byte("1_000")}}})
+	broken := PartitionEntry[int64]{Versioned: newVersioned(Integer(), "views", &kvpb.GetResponse{Siblings: []*kvpb.Sibling{{Value: []byte("1_000")}}})}
 	_, err := json.Marshal(broken)
 	expectRefusal(t, err, ReasonCodecFailed)
 	if shown := broken.String(); !strings.Contains(shown, "views") || !strings.Contains(shown, ReasonCodecFailed) {
