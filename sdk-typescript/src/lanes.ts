@@ -23,6 +23,10 @@ export class Lanes {
     return result;
   }
 
+  isBusy(scope: Scope): boolean {
+    return this.tails.has(keyId(scope));
+  }
+
   /** Does what {@link run} does, but lets a write that has to wait share a request with its neighbours in the lane. */
   runCombined<P, R>(combination: Combination<P, R>, member: Member<P, R>): Promise<R> {
     const id = keyId(member.scope);

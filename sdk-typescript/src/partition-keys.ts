@@ -1,4 +1,5 @@
 // The keys and cursors that the handle of a partition key makes. docs/internals/groups.md has their format, which never changes.
+import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { invalidRequest } from './errors.js';
 import type { SortKey } from './key.js';
@@ -33,7 +34,7 @@ export class PartitionKeys {
 
   sortKey(key: Uint8Array): SortKey {
     const stored = Buffer.from(key.subarray(this.prefix.length));
-    if (!beginsAsNumber(stored)) return stored.toString();
+    if (!beginsAsNumber(stored)) return textOf(stored);
     if (stored.length > DIGITS) return stored.subarray(0, -1).toString();
     const number = BigInt(stored.toString());
     return number <= Number.MAX_SAFE_INTEGER ? Number(number) : number;
@@ -84,6 +85,12 @@ export function encodeBound(what: string, bound: unknown): Buffer {
 export function encodeText(what: string, text: unknown): Buffer {
   if (!isWellFormed(text)) throw new TypeError(`${what} must be a string of whole characters; nothing was sent`);
   return Buffer.from(text);
+}
+
+/** If the bytes are not UTF-8, those from 0x80 on become lone surrogates. Calls refuse these, while U+FFFD would name another key. */
+function textOf(stored: Buffer): string {
+  if (isUtf8(stored)) return stored.toString();
+  return Array.from(stored, (byte) => String.fromCharCode(byte < 0x80 ? byte : 0xdc00 + byte)).join('');
 }
 
 /** Returns whether the bytes are those of a number, followed by nothing but zero bytes. */

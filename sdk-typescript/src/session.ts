@@ -29,6 +29,7 @@ export class Session implements CallHost, NodeHost {
   readonly writer: string;
   ring: Ring;
   closed = false;
+  private readonly searches = new Lanes();
   private refreshing = false;
 
   constructor(
@@ -63,6 +64,20 @@ export class Session implements CallHost, NodeHost {
     const known = this.ring;
     return this.lanes.run(topologyScope(deadline, signal), async () => {
       if (this.ring === known) await this.fetchRing(deadline, signal);
+    });
+  }
+
+  /**
+   * Fetches the topology if it lacks the bucket's separator: the client may have no ring yet, or the bucket was created
+   * since. The calls for one bucket end in order, so that a write does not overtake one that has waited for the ring.
+   */
+  async findSeparator(scope: Scope): Promise<void> {
+    const known = this.ring;
+    const isMissing = !known.hasSeparator(scope.bucket);
+    const lane = { ...scope, keyBytes: EMPTY };
+    if (!isMissing && !this.searches.isBusy(lane)) return;
+    await this.searches.run(lane, async () => {
+      if (isMissing && this.ring === known) await this.discover(scope);
     });
   }
 

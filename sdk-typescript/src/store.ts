@@ -169,8 +169,7 @@ export class Store implements SharedWriter {
   async separator(scope: Scope): Promise<number> {
     const { session } = this;
     const { bucket, key } = scope;
-    // The client may have no ring yet, or the bucket was created since.
-    if (!session.ring.hasSeparator(bucket)) await session.discover(scope);
+    await session.findSeparator(scope);
     const known = session.ring.bucket(bucket);
     const separator = known?.separator[0];
     if (separator !== undefined) return separator;

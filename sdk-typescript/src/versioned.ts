@@ -16,7 +16,10 @@ interface Sibling {
   readonly expireTime?: { seconds: bigint; nanos: number };
 }
 
-/** An entry as `JSON.stringify` writes it. All SDKs use these fields, and leave out those that do not apply. */
+/**
+ * An entry as `JSON.stringify` writes it. All SDKs use these fields, and leave out those that do not apply. An entry that
+ * does not come from a handle also has its own properties, such as `context`, `keyBytes` and `report`.
+ */
 export interface EntryJson {
   key: string;
   /** A bigint becomes its decimal digits. */
@@ -25,9 +28,11 @@ export interface EntryJson {
   value?: unknown;
   /** Takes the place of `value` if the key has several values, and the codec no resolver. */
   siblings?: unknown[];
-  partial?: true;
+  partial?: boolean;
   version?: string;
   expiresAt?: string;
+  /** Takes the place of a value that cannot be decoded or written as JSON, unless the entry comes from a handle. */
+  error?: string;
 }
 
 /** What a key holds, with its sort key. A test makes one as `Object.assign(Versioned.of('key', ['hi']), { sortKey: 17 })`. */
@@ -125,8 +130,21 @@ export class Versioned<T> {
     return this.expiry;
   }
 
-  /** Gives `JSON.stringify` the key and the decoded value. It throws CODEC_FAILED if the codec fails. */
+  /** Gives `JSON.stringify` the key and the decoded value. If the codec fails, only the entry of a handle throws. */
   toJSON(): EntryJson {
+    if ('sortKey' in this) return this.fields();
+    // Programs rely on these properties, and on a conversion that does not depend on the value.
+    const own: { key: string } = Object.assign({}, this, { version: this.version?.toString() });
+    try {
+      const fields = this.fields();
+      JSON.stringify(fields); // This throws for a bigint or a cycle in the value.
+      return Object.assign(own, fields);
+    } catch (error) {
+      return Object.assign(own, { error: String(error) });
+    }
+  }
+
+  private fields(): EntryJson {
     const { codec, stored } = this;
     const { sortKey } = this as { sortKey?: SortKey };
     const fields: EntryJson = { key: this.key };
@@ -139,7 +157,7 @@ export class Versioned<T> {
     return fields;
   }
 
-  /** Shows what `toJSON` gives, or why that fails. */
+  /** Shows the key and the decoded value, or why that cannot be decoded. */
   toString(): string {
     return this.show({ breakLength: Infinity });
   }
@@ -151,7 +169,7 @@ export class Versioned<T> {
 
   private show(options: InspectOptions): string {
     try {
-      return `Versioned ${inspect(this.toJSON(), options)}`;
+      return `Versioned ${inspect(this.fields(), options)}`;
     } catch (error) {
       return `Versioned ${inspect({ key: this.key, error: String(error) }, options)}`;
     }

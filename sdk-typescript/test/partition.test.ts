@@ -88,3 +88,24 @@ void test('a value that changes while the client looks for the separator is stor
   await put;
   assert.equal(writes[0]?.value?.toString(), 'first');
 });
+
+void test('a put does not overtake those that have waited for the ring', async (context) => {
+  const { bucket, writes } = await partitioned(context);
+  const last = bucket
+    .partition('a')
+    .key(1)
+    .then(() => bucket.partition('a').put(1, 'last'));
+  await Promise.all([last, ...Array.from({ length: 20 }, (_, value) => bucket.partition('a').put(1, value))]);
+  assert.equal(writes.at(-1)?.value?.toString(), '"last"');
+});
+
+void test('a sort key that is not UTF-8 cannot address another key', async (context) => {
+  const { node, room, writes } = await partitioned(context);
+  const keys = [Buffer.from('a/x\ufffd'), Buffer.from('a/x\xff', 'latin1')];
+  node.pages = [{ entries: keys.map((key) => ({ key, context: Buffer.from('listed') })) }];
+  const sortKeys = (await room.page()).entries.map((entry) => entry.sortKey);
+  assert.deepEqual(sortKeys, ['x\ufffd', 'x\udcff']);
+  await assert.rejects(room.delete(sortKeys[1]!), /whole characters/);
+  await assert.rejects(room.deleteBefore(sortKeys[1]!), /whole characters/);
+  assert.deepEqual(writes, []);
+});

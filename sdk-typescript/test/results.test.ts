@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { integer, QuorateError, Versioned } from '../src/index.js';
+import { integer, QuorateError, type Report, Versioned } from '../src/index.js';
 
 void test('a test can make results', () => {
   const expiresAt = new Date('2030-01-01T00:00:00.250Z');
@@ -25,14 +25,37 @@ void test('an entry can be printed and returned as JSON', () => {
   });
   for (const shown of [inspect([one]), String(one)]) assert.match(shown, /key: 'alice'.*city: 'Oslo'/s);
   const several = Versioned.of('bob', [Buffer.of(255), Buffer.from('a')]);
-  assert.deepEqual(several.toJSON(), { key: 'bob', siblings: ['/w==', 'YQ=='] });
-  assert.deepEqual(Versioned.of('gone', []).toJSON(), { key: 'gone' });
+  assert.deepEqual(Object.assign(several, { sortKey: 1 }).toJSON(), {
+    key: 'bob',
+    sortKey: 1,
+    siblings: ['/w==', 'YQ=='],
+  });
+  assert.deepEqual(Object.assign(Versioned.of('gone', []), { sortKey: 1 }).toJSON(), { key: 'gone', sortKey: 1 });
+});
+
+void test('the JSON of a read has its properties beside the value', () => {
+  const parsed = (value: unknown) => JSON.parse(JSON.stringify(value)) as Record<string, unknown>;
+  const origin = { report: { coordinator: 'n2' } as Report };
+  const seen = new Versioned(
+    integer,
+    'views',
+    [{ value: Buffer.from('7'), versionId: '' }],
+    Buffer.of(1),
+    false,
+    origin,
+  );
+  assert.deepEqual(parsed(seen), { ...parsed(Object.fromEntries(Object.entries(seen))), value: 7 });
+  assert.deepEqual([parsed(seen).context, parsed(seen).report], [{ type: 'Buffer', data: [1] }, origin.report]);
+  const { key, value, version } = parsed(Versioned.of('name', ['alice'], { version: 3n }));
+  assert.deepEqual([key, value, version], ['name', 'alice', '3']);
+  assert.match(String(parsed(Versioned.of('large', [1n])).error), /BigInt/);
 });
 
 void test('an entry that cannot be decoded can still be printed', () => {
   const broken = new Versioned(integer, 'views', [{ value: Buffer.from('1e3'), versionId: '' }], Buffer.of(), false);
   assert.match(inspect(broken), /views.*CODEC_FAILED/s);
-  assert.throws(() => JSON.stringify(broken), /no decimal number/);
+  assert.match(JSON.stringify(broken), /"context".*"error".*no decimal number/);
+  assert.throws(() => JSON.stringify(Object.assign(broken, { sortKey: 1 })), /no decimal number/);
 });
 
 void test('integers are decimal digits, and are never rounded', () => {
