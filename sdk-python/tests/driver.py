@@ -145,7 +145,7 @@ async def on_partition(partition: Any, step: dict[str, Any]) -> dict[str, Any]:
             first, again = [list(entries) if BLOCKING else [entry async for entry in entries] for _ in range(2)]
             return {"sortKeys": [entry.sort_key for entry in first], "again": [entry.sort_key for entry in again]}
         case "page":
-            page = await call(partition.page, **shape, **options)
+            page = await call(partition.page, **shape, page_size=step.get("pageSize"), **options)
             shown = {"sortKeys": [entry.sort_key for entry in page.entries], "json": page.to_dict(), "printed": str(page.entries)}
             return shown | {"more": page.cursor is not None} | ({"cursor": page.cursor} if page.cursor else {})
         case "count":

@@ -1,3 +1,4 @@
+import asyncio
 import csv
 import itertools
 import unittest
@@ -97,3 +98,22 @@ class PartitionTest(unittest.TestCase):
         self.assertRaisesRegex(quorate.QuorateError, "WRONG_BUCKET_TYPE", self.room.put, 1, "value")
         self.node.separator = b"a"
         self.assertEqual(self.room.key("b"), b"%61ab")
+
+    def test_a_page_is_read_in_answers_of_the_page_size(self) -> None:
+        self.node.pages = [page(*numbered(1, 2), resume_after=numbered(2)[0]), page(*numbered(3))]
+        self.assertEqual([entry.sort_key for entry in self.room.page(limit=5, page_size=2).entries], [1, 2, 3])
+        self.assertEqual([query.limit for query in self.node.queries], [2, 2])
+
+    def test_a_put_does_not_overtake_those_that_have_waited_for_the_ring(self) -> None:
+        async def write() -> str | None:
+            async with quorate.AsyncClient(self.node.address, timeout=PATIENCE_SECONDS) as client:
+                bucket = client.bucket("default", quorate.TEXT)
+
+                async def put_once_the_ring_is_known() -> None:
+                    await bucket.partition("a").key(1)
+                    await bucket.partition("a").put(1, "last")
+
+                await asyncio.gather(put_once_the_ring_is_known(), *(bucket.partition("a").put(1, str(value)) for value in range(20)))
+                return await bucket.partition("a").get(1)
+
+        self.assertEqual(asyncio.run(write()), "last")

@@ -471,6 +471,7 @@ class AsyncPartition(Generic[T]):
         after: SortKey | None = None,
         reverse: bool = False,
         keys_only: bool = False,
+        page_size: int | None = None,
         **options: Unpack[Options],
     ) -> PartitionPage[T]:
         """Returns up to `limit` entries, and the cursor for the next ones."""
@@ -483,7 +484,8 @@ class AsyncPartition(Generic[T]):
         if cursor is not None and cursor != "":
             bounds["after"] = keys.key_in(cursor, reverse)
         # The entry beyond the limit shows whether there is a next page.
-        found = [entry async for entry in self._bucket.query(**bounds, reverse=reverse, limit=limit + 1, keys_only=keys_only, **options)]
+        query = self._bucket.query(**bounds, reverse=reverse, limit=limit + 1, keys_only=keys_only, page_size=page_size, **options)
+        found = [entry async for entry in query]
         entries = [PartitionEntry(keys.sort_key(entry.key_bytes), entry) for entry in found[:limit]]
         return PartitionPage(entries, keys.cursor(entries[-1].key_bytes, reverse) if len(found) > limit else None)
 

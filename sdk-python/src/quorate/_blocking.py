@@ -407,6 +407,7 @@ class Partition(Generic[T]):
         after: SortKey | None = None,
         reverse: bool = False,
         keys_only: bool = False,
+        page_size: int | None = None,
         **options: Unpack[Options],
     ) -> PartitionPage[T]:
         """Returns up to `limit` entries, at most 1000, and the cursor for the next ones. The other arguments are those of `query`.
@@ -428,6 +429,7 @@ class Partition(Generic[T]):
                 after=after,
                 reverse=reverse,
                 keys_only=keys_only,
+                page_size=page_size,
                 **options,
             )
         )

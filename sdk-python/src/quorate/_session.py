@@ -14,6 +14,7 @@ from ._listener import CallEvent, notify
 from ._node import Node
 from ._ring import Ring
 from ._router import Router
+from ._searches import Searches
 from ._state import ProcessState
 from ._tasks import Tasks
 
@@ -32,6 +33,7 @@ class Session:
     def __init__(self, state: ProcessState) -> None:
         self.state = state
         self.tasks = Tasks()
+        self.searches = Searches()
         self._router = Router(state, self.tasks, self._refresh_ring)
         self._fetches = Lanes()
         self._refreshing = False

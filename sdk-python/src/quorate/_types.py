@@ -61,8 +61,8 @@ async def resolve_empty_context(session: Session, target: Target) -> None:
 
 async def separator_of(session: Session, target: Target) -> bytes:
     """Returns the separator of the target's bucket, or raises BUCKET_NOT_FOUND or WRONG_BUCKET_TYPE."""
-    if not session.state.ring.has_separator(target.bucket):
-        await session.fetch_ring(target.deadline)  # The client has no ring yet, or the bucket was created since.
+    # The client may have no ring yet, or the bucket was created since.
+    await session.searches.run(target, None if session.state.ring.has_separator(target.bucket) else session.fetch_ring)
     placement = session.state.ring.buckets.get(target.bucket)
     if placement and placement.separator:
         return placement.separator
