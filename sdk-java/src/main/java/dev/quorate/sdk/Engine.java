@@ -43,6 +43,7 @@ final class Engine implements Cluster.Listener {
     private final AtomicLong requestIdLow;
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
+    private final StartOrder startOrder = new StartOrder();
     private volatile boolean closed;
     private long requests;
     private long retries;
@@ -79,6 +80,10 @@ final class Engine implements Cluster.Listener {
     @Nullable
     Ring ring() {
         return cluster.ring();
+    }
+
+    StartOrder startOrder() {
+        return startOrder;
     }
 
     ClientTime time() {

@@ -17,9 +17,6 @@ final class PartitionLookup {
     private final String bucket;
     private final ByteString name;
 
-    /** Ends when the latest call with a future has been started. Guarded by this. */
-    private CompletableFuture<?> lastStarted = CompletableFuture.completedFuture(true);
-
     PartitionLookup(Engine engine, String bucket, ByteString name) {
         this.engine = engine;
         this.waiting = new Waiting(engine);
@@ -29,17 +26,18 @@ final class PartitionLookup {
 
     PartitionKeys await(@Nullable Duration timeout) {
         waiting.refuseLoopThread();
-        return keysWith(waiting.await(separator(timeout, true), timeout, false));
+        CompletableFuture<?> earlier = engine.startOrder().earlier(bucket);
+        byte separator = waiting.await(separator(timeout, true), timeout, false);
+        if (earlier != null) {
+            waiting.await(earlier, timeout, false);
+        }
+        return keysWith(separator);
     }
 
     /** Starts the call once the separator is known, and not before the earlier ones, so that writes of one key keep their order. */
-    synchronized <A> CompletableFuture<A> then(
-            @Nullable Duration timeout, Function<PartitionKeys, CompletableFuture<A>> call) {
-        CompletableFuture<Byte> separator = separator(timeout, false);
-        CompletableFuture<Started<A>> started = lastStarted
-                .thenCompose(earlier -> separator)
-                .thenApply(found -> new Started<>(call.apply(keysWith(found))));
-        lastStarted = started.handle((underWay, failure) -> true);
+    <A> CompletableFuture<A> then(@Nullable Duration timeout, Function<PartitionKeys, CompletableFuture<A>> call) {
+        CompletableFuture<Started<A>> started = engine.startOrder()
+                .inTurn(bucket, separator(timeout, false), found -> new Started<>(call.apply(keysWith(found))));
         return CallFuture.composed(started, Started::result, engine);
     }
 

@@ -44,14 +44,22 @@ public final class WatchEntry<T> {
         return versioned.get();
     }
 
-    /** As {@link ScanEntry#toMap()}. A key that is gone has no value. */
+    /** As {@link ScanEntry#toMap()}. A key that is gone has no value. It also has {@code present}, and {@code error} in place of a value that cannot be decoded. */
     @JsonValue
     public Map<String, Object> toMap() {
-        return EntryFields.of(key(), null, versioned());
+        Map<String, Object> fields;
+        try {
+            fields = EntryFields.of(key(), null, versioned());
+        } catch (QuorateException undecodable) {
+            fields = EntryFields.of(key(), null, null);
+            fields.put("error", String.valueOf(undecodable.getMessage()));
+        }
+        fields.put("present", isPresent());
+        return fields;
     }
 
     @Override
     public String toString() {
-        return EntryFields.show("WatchEntry", key(), this::toMap);
+        return "WatchEntry" + toMap();
     }
 }

@@ -38,7 +38,7 @@ class EntryFieldsTest {
 
         assertThat(json(ScanEntry.of("bob", Versioned.of(values, Context.EMPTY, 0))))
                 .isEqualTo("{'key':'bob','siblings':['/w==','YQ==']}");
-        assertThat(json(WatchEntry.of("gone", Versioned.absent()))).isEqualTo("{'key':'gone'}");
+        assertThat(json(WatchEntry.of("gone", Versioned.absent()))).isEqualTo("{'key':'gone','present':false}");
     }
 
     @Test
@@ -50,5 +50,17 @@ class EntryFieldsTest {
 
         assertThat(broken.toString()).contains("views", "1_000");
         assertThatThrownBy(broken::toMap).isInstanceOf(QuorateException.class);
+    }
+
+    @Test
+    void theEntryOfAWatchBecomesJsonEvenIfItCannotBeDecoded() {
+        ScanResponse.Entry.Builder listed = ScanResponse.Entry.newBuilder().setKey(ByteString.copyFromUtf8("views"));
+        listed.addSiblingsBuilder().setValue(ByteString.copyFromUtf8("1_000"));
+        Versioned<Long> broken = ScanEntry.listed(
+                        new ValueShape<>("default", Codec.integer(), null), listed.build(), false)
+                .versioned();
+
+        assertThat(json(new WatchEntry<>(listed.getKey(), true, () -> broken)))
+                .contains("'key':'views'", "'error':", "'present':true");
     }
 }

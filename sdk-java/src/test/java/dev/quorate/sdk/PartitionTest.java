@@ -70,6 +70,48 @@ class PartitionTest {
                         .containsExactly((byte) (entry.sortKey().number() + 50)));
     }
 
+    private Bucket<String> bucketOfAClientWithoutRing(CompletableFuture<?> ringArrives) {
+        client.close();
+        cluster.nodes.forEach(node -> node.tellsTopologyAfter = ringArrives);
+        client = cluster.client();
+        return client.bucket("messages", Codec.utf8());
+    }
+
+    @Test
+    void aPutThroughAnotherHandleDoesNotOvertakeThoseThatHaveWaitedForTheRing() {
+        CompletableFuture<Boolean> ringArrives = new CompletableFuture<>();
+        Bucket<String> messages = bucketOfAClientWithoutRing(ringArrives);
+        SortKey key = SortKey.of(1);
+        // The callback runs when the ring is known, and the first put has not yet heard of it.
+        CompletableFuture<?> second = messages.partition("dev")
+                .keyAsync(key)
+                .thenCompose(found -> messages.partition("dev").putAsync(key, "second", WRITING));
+        CompletableFuture<?> first = messages.partition("dev").putAsync(key, "first", WRITING);
+        ringArrives.complete(true);
+        CompletableFuture.allOf(first, second).join();
+
+        assertThat(messages.partition("dev").get(1).value()).isEqualTo("second");
+    }
+
+    @Test
+    void aBlockingPutDoesNotOvertakeOneThatHasWaitedForTheRing() throws Exception {
+        CompletableFuture<Boolean> ringArrives = new CompletableFuture<>();
+        Partition<String> fresh = bucketOfAClientWithoutRing(ringArrives).partition("dev");
+        Thread second = new Thread(() -> fresh.put(1, "second"));
+        CompletableFuture<?> secondWaits = fresh.keyAsync(SortKey.of(1)).thenRun(() -> {
+            second.start();
+            while (second.isAlive() && second.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+        });
+        CompletableFuture<?> first = fresh.putAsync(SortKey.of(1), "first", WRITING);
+        ringArrives.complete(true);
+        CompletableFuture.allOf(first, secondWaits).join();
+        second.join();
+
+        assertThat(fresh.get(1).value()).isEqualTo("second");
+    }
+
     @Test
     void callsWithFuturesCountAndDeleteOverSeveralPages() {
         fill(150);
