@@ -387,7 +387,7 @@ public final class AntiEntropy {
         void begin() {
             List<Integer> pending = local.recovering().pendingWith(id);
             Exchange begun = pending.isEmpty()
-                    ? new Exchange(side, id, shared, Exchange.Order.ONE_BY_ONE, this::ended)
+                    ? new Exchange(side, id, shared, Exchange.Order.REPAIRING, this::ended)
                     : new Exchange(side, id, pending, orderOfRecovering(), this::ended);
             Check.state(exchange == null, "a second exchange with %s", id);
             exchange = begun;

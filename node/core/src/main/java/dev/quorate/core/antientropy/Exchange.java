@@ -52,13 +52,13 @@ final class Exchange {
 
     /** The order of the slots, and how many are exchanged at a time. */
     enum Order {
-        ONE_BY_ONE,
+        REPAIRING,
         RECOVERING,
         /** From the last slot on: slots fetched from one peer need not be fetched from the next one. */
         RECOVERING_BACKWARDS;
 
         boolean isRecovering() {
-            return this != ONE_BY_ONE;
+            return this != REPAIRING;
         }
     }
 
@@ -77,8 +77,8 @@ final class Exchange {
 
     private static final int RECORDS_AT_A_TIME = 4096;
 
-    /** A repair reads so many slots of a page or more at a time, so that it does not wait for a sync and a round trip after every page. */
-    private static final int LARGE_REPAIRS_AT_A_TIME = 4;
+    /** A repair reads so many slots at a time. Each page waits for a sync and a round trip, and scattered differences take a page for each leaf. */
+    private static final int REPAIRS_AT_A_TIME = 4;
 
     /** Reading and correcting a leaf costs about as much as comparing that many consecutive keys. */
     private static final int KEYS_OF_A_LEAF = 32;
@@ -89,7 +89,7 @@ final class Exchange {
     private static final Duration RECOVERY_TURN_PAUSE = Duration.ofMillis(10);
 
     /** A repair asks the peer about each waiting slot, so its pauses grow up to this multiple of the first. */
-    private static final int LONGEST_TURN_PAUSE = 8;
+    private static final int LONGEST_TURN_PAUSE = 2;
 
     // Also for its slots and pages.
     final ExchangeSide side;
@@ -380,7 +380,6 @@ final class Exchange {
     }
 
     private void allSynced() {
-
         if (postponed.isEmpty()) {
             end(anyIncomplete ? Completeness.INCOMPLETE : Completeness.COMPLETE, problems.text());
             return;
@@ -539,8 +538,7 @@ final class Exchange {
             }
             return order.isRecovering()
                     ? slots < SLOTS_AT_A_TIME && records + expected <= RECORDS_AT_A_TIME
-                    : slots < LARGE_REPAIRS_AT_A_TIME
-                            && records + expected == (slots + 1) * ExchangeSide.PAGE.maxEntries();
+                    : slots < REPAIRS_AT_A_TIME;
         }
 
         /** The approximate number of records in one answer; 0 before leaves were compared. */

@@ -1,5 +1,6 @@
 package dev.quorate.core.antientropy;
 
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -155,7 +156,10 @@ final class ExchangeResponder {
         }
         side.turns().renew(ownership.slot(range.first()), from, node.self());
         long beganNanos = node.clock().nanos();
-        Storage.ScanBudget budget = side.page(request.shortPage());
+        // Release 1.1.0 never shortens its pages. It would read and list the rest of each one again and again.
+        Storage.ScanBudget budget = request.held().size() > BackgroundThrottle.SHORT_PAGE_KEYS
+                ? ExchangeSide.PAGE
+                : side.page(request.shortPage());
         Watched.whenComplete(node.storage().scan(Table.DATA, range.keys(), budget), node.loop(), (page, failure) -> {
             int slot = ownership.slot(range.first());
             // A new owner would take the lost keys for absent (rules.md H2).

@@ -170,6 +170,17 @@ public final class ReplicaTable {
         return update(new Update(null, hash, body, true), hash);
     }
 
+    /** The same without a second read, for an entry of a scan that began and ended in this task. Nothing may have changed its record since. */
+    public boolean update(Storage.Entry scanned, Consumer<Lookup> body) {
+        KeyHash hash = KeyHash.fromBytes(scanned.key());
+        StoredRecord record = waiting.containsKey(hash) ? null : decode(scanned);
+        if (record == null) {
+            return update(hash, body);
+        }
+        body.accept(new Lookup.Found(record));
+        return true;
+    }
+
     private boolean update(Update update, KeyHash hash) {
         ArrayDeque<Update> ahead = waiting.isEmpty() ? null : waiting.get(hash);
         if (ahead == null) {

@@ -37,6 +37,7 @@ final class Purge {
     private boolean stopped;
     private boolean missed;
     private boolean ended;
+    private boolean inTaskOfScan;
     private int underWay;
     private long pageBeganNanos;
     private long removedBytes;
@@ -115,6 +116,8 @@ final class Purge {
                 ? Math.min(config.purgePage(), BackgroundThrottle.SHORT_PAGE_KEYS)
                 : config.purgePage();
         Storage.ScanBudget budget = new Storage.ScanBudget(records, 1 << 20);
+        // A scan that reports later may have been overtaken by a write.
+        inTaskOfScan = true;
         Watched.whenComplete(node.storage().scan(Table.DATA, range, budget), node.loop(), (page, failure) -> {
             if (page == null) {
                 missed = true;
@@ -125,15 +128,17 @@ final class Purge {
             local.records().together(() -> page.entries().forEach(entry -> purge(entry, range, page)));
             passed(range, page);
         });
+        inTaskOfScan = false;
     }
 
     private void purge(Storage.Entry entry, Storage.KeyRange range, Storage.Page page) {
         underWay++;
         KeyHash hash = KeyHash.fromBytes(entry.key());
-        boolean accepted = local.records().update(hash, lookup -> {
+        Consumer<Lookup> removal = lookup -> {
             remove(hash, lookup, entry.value().length());
             passed(range, page);
-        });
+        };
+        boolean accepted = inTaskOfScan ? local.records().update(entry, removal) : local.records().update(hash, removal);
         if (!accepted) {
             missed = true;
             passed(range, page);
