@@ -499,6 +499,7 @@ final class Exchange {
         private final Runnable then;
         private int slots;
         private int records;
+        private boolean anyEnded;
         private boolean advancing;
         private boolean over;
 
@@ -520,6 +521,7 @@ final class Exchange {
                 slots++;
                 records += expected;
                 work.accept(slot, () -> {
+                    anyEnded = true;
                     slots--;
                     records -= expected;
                     advance();
@@ -538,7 +540,8 @@ final class Exchange {
             }
             return order.isRecovering()
                     ? slots < SLOTS_AT_A_TIME && records + expected <= RECORDS_AT_A_TIME
-                    : slots < REPAIRS_AT_A_TIME;
+                    // The first slot goes alone, and shows whether the peer takes records at all.
+                    : anyEnded && slots < REPAIRS_AT_A_TIME;
         }
 
         /** The approximate number of records in one answer; 0 before leaves were compared. */

@@ -5,6 +5,8 @@ import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.AwaitSnapshotRequest;
 import dev.quorate.proto.admin.v1.AwaitSnapshotResponse;
@@ -129,6 +131,26 @@ class RestoreCommandTest {
         }
     }
 
+    /** Never write the archive anew: it stands for the snapshots that users have. */
+    @Test
+    void restoresASnapshotOfTheFirstFormat() throws Exception {
+        Path archive = Path.of(getClass().getResource("/snapshots/format-1.zip").toURI());
+        try (FileSystem zip = FileSystems.newFileSystem(archive)) {
+            copy(zip.getPath("/"), folder.resolve("archived"));
+        }
+        Path first = folder.resolve("archived/n1/data/snapshots/friday");
+        Path plan = plan(listIn(first), ID, 2);
+
+        assertThat(restore(1, plan, first)).isZero();
+        assertThat(restore(2, plan, folder.resolve("archived/n2/data/snapshots/friday"))).isZero();
+        assertThat(restore(3, plan, "--node", "n3")).isZero();
+
+        try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, "")) {
+            nodes.startAll(this::joiningFile);
+            assertServesAllKeys(nodes);
+        }
+    }
+
     @Test
     void aPartHasNoKeyOfTheCluster() throws IOException {
         // Both secrets of these nodes are the same, and the hash seed is needed.
@@ -240,28 +262,38 @@ class RestoreCommandTest {
     }
 
     private static SnapshotList list(int number) throws IOException {
-        return CheckedJson.read(new PartFolder(part(number)).lists().get(0), SnapshotList.newBuilder())
-                .build();
+        return listIn(part(number));
+    }
+
+    private static SnapshotList listIn(Path part) throws IOException {
+        return CheckedJson.read(new PartFolder(part).lists().get(0), SnapshotList.newBuilder()).build();
     }
 
     private Path copyOf(Path part) throws IOException {
-        Path copy = folder.resolve("copy");
-        try (Stream<Path> files = Files.walk(part)) {
+        return copy(part, folder.resolve("copy"));
+    }
+
+    private static Path copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(part.relativize(file)));
+                Files.copy(file, to.resolve(from.relativize(file).toString()));
             }
         }
-        return copy;
+        return to;
     }
 
     private Path plan(String id, int withParts) throws IOException {
+        return plan(list(1), id, withParts);
+    }
+
+    private Path plan(SnapshotList list, String id, int withParts) throws IOException {
         RestorePlan.Builder plan = RestorePlan.newBuilder()
                 .setFormat("quorate.restore.v1")
                 .setSnapshotName("friday")
                 .setSnapshotId(id)
                 .setClusterId(UUID.randomUUID().toString())
                 .setClusterKey(ByteString.copyFromUtf8("k".repeat(32)))
-                .setSettings(list(1).getSettings());
+                .setSettings(list.getSettings());
         for (int number = 1; number <= 3; number++) {
             plan.addMembers(SnapshotMember.newBuilder()
                     .setNode("n" + number)
