@@ -16,14 +16,14 @@ type entryJSON[T any] struct {
 	ExpiresAt string   `json:"expiresAt,omitempty"`
 }
 
-// EntryJSON returns the key and the decoded value as JSON; docs/sdks.md lists the fields. It fails if the
+// EntryJSON returns the key and the decoded value as JSON; docs/develop/sdks.md lists the fields. It fails if the
 // codec does. Versioned has neither MarshalJSON nor String, since a struct that embeds it would inherit
 // them and lose its own fields. So [json.Marshal] writes its exported fields, without the value.
 func (v Versioned[T]) EntryJSON() (json.RawMessage, error) {
 	return v.marshal(nil)
 }
 
-// EntryJSON returns the key, the sort key and the decoded value as JSON; docs/sdks.md lists the fields.
+// EntryJSON returns the key, the sort key and the decoded value as JSON; docs/develop/sdks.md lists the fields.
 func (e PartitionEntry[T]) EntryJSON() (json.RawMessage, error) {
 	return e.marshal(&e.SortKey)
 }

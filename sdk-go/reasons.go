@@ -1,6 +1,6 @@
 package quorate
 
-// These are the values of [Error.Reason] that nodes send. The page docs/errors.md explains each one.
+// These are the values of [Error.Reason] that nodes send. The page docs/reference/errors.md explains each one.
 // A newer node may send others.
 const (
 	ReasonBucketNotFound         = "BUCKET_NOT_FOUND"

@@ -41,5 +41,5 @@ class ResultsTest(unittest.TestCase):
         self.assertRaises(TypeError, quorate.INTEGER.encode, 1.5)
 
     def test_the_type_of_reasons_has_those_of_the_manual(self) -> None:
-        rows = re.findall(r"^\|(`[A-Z_]+`[^|]*)", (Path(__file__).parents[2] / "docs/errors.md").read_text(), re.MULTILINE)
+        rows = re.findall(r"^\|(`[A-Z_]+`[^|]*)", (Path(__file__).parents[2] / "docs/reference/errors.md").read_text(), re.MULTILINE)
         self.assertEqual(set(typing.get_args(quorate.Reason)), set(re.findall("[A-Z_]{2,}", " ".join(rows))))

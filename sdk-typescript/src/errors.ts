@@ -21,7 +21,7 @@ export class QuorateError extends Error {
   /** The exact key. The errors in a {@link ManyKeysError} have it, because `key` cannot tell binary keys apart. */
   declare keyBytes?: Uint8Array;
 
-  /** @param reason A name from docs/errors.md, such as "OVERLOADED". */
+  /** @param reason A name from docs/reference/errors.md, such as "OVERLOADED". */
   constructor(
     reason: string,
     message: string,

@@ -1,8 +1,8 @@
-// The columns "Retry" and "Written" of the table in docs/errors.md. A reason that this release does not know is in
+// The columns "Retry" and "Written" of the table in docs/reference/errors.md. A reason that this release does not know is in
 // neither set, so the client does not retry it and assumes that the write may have been applied.
 
 /**
- * The names in docs/errors.md. The compiler refuses a comparison with any other text. A newer node may still send one, so
+ * The names in docs/reference/errors.md. The compiler refuses a comparison with any other text. A newer node may still send one, so
  * keep a branch for the rest.
  */
 export type Reason =

@@ -66,7 +66,7 @@ void test('integers are decimal digits, and are never rounded', () => {
 
 void test('the type of reasons has those of the manual, and no others', () => {
   const names = (text: string) => new Set(text.match(/[A-Z_]{2,}/g));
-  const rows = readFileSync('../docs/errors.md', 'utf8').match(/^\|`[A-Z_]+`[^|]*/gm) ?? [];
+  const rows = readFileSync('../docs/reference/errors.md', 'utf8').match(/^\|`[A-Z_]+`[^|]*/gm) ?? [];
   const union = /type Reason =[^;]*/.exec(readFileSync('src/reasons.ts', 'utf8'));
   assert.deepEqual(names(String(union)), names(rows.join()));
   // @ts-expect-error A misspelt reason does not compile.

@@ -92,7 +92,7 @@ class Bucket(Generic[T]):
     def put(self, key: Key, value: T, **options: Unpack[Options]) -> WriteResult:
         """Stores a value. Without a context, it replaces every write of the key that was acknowledged before.
 
-        The key's expiry is replaced too, unless `keep_ttl` is set. docs/sdks.md has the exact terms, and those of `if_absent`.
+        The key's expiry is replaced too, unless `keep_ttl` is set. docs/develop/sdks.md has the exact terms, and those of `if_absent`.
         """
         return background.run(self._bucket.put(key, value, **options))
 

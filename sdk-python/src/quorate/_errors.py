@@ -15,7 +15,7 @@ class QuorateError(Exception):
     """The failure of a call.
 
     Attributes:
-        reason: A name such as "OVERLOADED". docs/errors.md lists all of them, and so does the type `Reason`.
+        reason: A name such as "OVERLOADED". docs/reference/errors.md lists all of them, and so does the type `Reason`.
         key: The key of the call. Bytes that are not UTF-8 are decoded with `surrogateescape`.
         details: The names and numbers that the node has added.
         retryable: The same call may succeed later.

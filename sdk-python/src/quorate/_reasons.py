@@ -1,4 +1,4 @@
-"""The names in docs/errors.md."""
+"""The names in docs/reference/errors.md."""
 
 from typing import Literal
 

@@ -13,7 +13,7 @@ MAX_DELAY_SECONDS = 0.5
 RESERVE_RETRIES = 100
 RETRIES_PER_CALL = 0.1
 
-# These sets are the columns of the table in docs/errors.md. A reason that is in neither may have written, and is not retried.
+# These sets are the columns of the table in docs/reference/errors.md. A reason that is in neither may have written, and is not retried.
 RETRYABLE = frozenset(
     {
         "CONNECT_FAILED",

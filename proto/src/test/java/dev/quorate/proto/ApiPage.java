@@ -80,7 +80,7 @@ final class ApiPage {
     private void service(ServiceDescriptorProto service, Place place) {
         String file = place.file().getName();
         heading(service.getName(), place);
-        block("The service is defined in [`" + file + "`](../proto/src/main/proto/" + file + ").");
+        block("The service is defined in [`" + file + "`](../../proto/src/main/proto/" + file + ").");
         block("|Call|Request|Response|Meaning|\n|---|---|---|---|");
         place.each(
                 ServiceDescriptorProto.METHOD_FIELD_NUMBER,

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/api.md} follows the .proto files. */
+/** {@code docs/reference/api.md} follows the .proto files. */
 final class ApiPageTest {
-    private static final Path PAGE = Path.of("../docs/api.md");
+    private static final Path PAGE = Path.of("../docs/reference/api.md");
     private static final String MARK = "<!-- The rest is generated from the comments in the .proto files. -->\n";
 
     @Test

@@ -49,7 +49,7 @@ public final class ScanEntry<T> {
     }
 
     /**
-     * The key and the decoded value, for any JSON library; docs/sdks.md lists the fields. Jackson calls this by itself.
+     * The key and the decoded value, for any JSON library; docs/develop/sdks.md lists the fields. Jackson calls this by itself.
      *
      * @throws QuorateException with {@code CODEC_FAILED} if the codec fails
      */

@@ -92,12 +92,12 @@ class RetryPolicyTest {
         assertThat(RetryPolicy.possiblyApplied(answered(reason))).isTrue();
     }
 
-    /** Authors of clients without this SDK have only the comments and docs/errors.md to go by. */
+    /** Authors of clients without this SDK have only the comments and docs/reference/errors.md to go by. */
     @Test
     void theCommentsAndTheGuideSayWhatThePolicyDoes() throws IOException {
         Map<String, String> published = marks("../proto/src/main/proto/quorate/kv/v1/error_reason.proto");
         Map<String, String> own = marks("src/main/java/dev/quorate/sdk/QuorateException.java");
-        String guide = Files.readString(Path.of("../docs/errors.md"));
+        String guide = Files.readString(Path.of("../docs/reference/errors.md"));
         assertThat(published).hasSizeGreaterThan(20);
         for (Reason reason : Reason.values()) {
             boolean written = RetryPolicy.possiblyApplied(answered(reason));

@@ -70,7 +70,7 @@ final class SecurityReport {
             lines.add("'insecure: true' on " + String.join(", ", insecure)
                     + (secure
                             ? " has no effect any more: remove it"
-                            : " lets other machines connect without encryption: see docs/security.md"));
+                            : " lets other machines connect without encryption: see docs/operate/security.md"));
         }
         if (any(GetSecurityResponse::getHasTls)) {
             addUnlessEmpty(lines, "plaintext: ", plaintextClients());

@@ -135,7 +135,7 @@ abstract class UserCommand extends KvctlCommand {
             printLine(token.text());
             terminal().out().flush();
             say(
-                    "this token is shown once. Use it: KVCTL_TOKEN=... kvctl get ..., or see docs/security.md for programs");
+                    "this token is shown once. Use it: KVCTL_TOKEN=... kvctl get ..., or see docs/operate/security.md for programs");
         }
         awaitNodes(admin, ringVersion);
     }

@@ -115,7 +115,7 @@ final class PolyglotIT {
                         "after delete: []");
     }
 
-    /** The first programs of docs/clients.md and the lines below them, in an empty folder, and again with the settings for several nodes. */
+    /** The first programs of docs/develop/plain-grpc.md and the lines below them, in an empty folder, and again with the settings for several nodes. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     Java       | First.java |
@@ -130,7 +130,7 @@ final class PolyglotIT {
             case "Go" -> Tools.probe("go version");
             default -> "";
         };
-        String guide = withOwnAddresses("docs/clients.md");
+        String guide = withOwnAddresses("docs/develop/plain-grpc.md");
         Matcher section = Pattern.compile(
                         Pattern.quote("    cp $QUORATE/examples/first/" + file + " .\n") + "((?:    [^\n]*\n)+)")
                 .matcher(guide);
@@ -209,7 +209,7 @@ final class PolyglotIT {
                         "## TLS and tokens\n.*?```"
                                 + language.toLowerCase(Locale.ROOT).replace("typescript", "ts") + "\n(.*?)```",
                         Pattern.DOTALL)
-                .matcher(Files.readString(REPOSITORY.resolve("docs/clients.md"))
+                .matcher(Files.readString(REPOSITORY.resolve("docs/develop/plain-grpc.md"))
                         .replace("127.0.0.1:7400", secure.seeds()));
         assertThat(lines.find()).as("TLS for %s", language).isTrue();
         return program.replaceFirst(

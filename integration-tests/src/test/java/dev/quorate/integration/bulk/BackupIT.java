@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backs up a cluster under load with the commands of docs/backup.md, deletes it, and restores into one of another size. With {@code -Dbackup.full=true}, a
+ * Backs up a cluster under load with the commands of docs/operate/backup.md, deletes it, and restores into one of another size. With {@code -Dbackup.full=true}, a
  * million keys go from three nodes into five.
  */
 @ExtendWith(NodeLogs.class)
@@ -53,7 +53,7 @@ final class BackupIT {
     private static final int KEYS = Integer.getInteger("keys", FULL ? 1_000_000 : 2_000);
     private static final int CARTS = KEYS / 100;
     private static final Duration PATIENCE = Duration.ofMinutes(FULL ? 40 : 3);
-    private static final Path GUIDE = Path.of(System.getProperty("repository"), "docs/backup.md");
+    private static final Path GUIDE = Path.of(System.getProperty("repository"), "docs/operate/backup.md");
 
     @TempDir
     Path folder;

@@ -35,12 +35,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/datacenters.md and docs/failover.md with TLS, tokens and two event loops. East has one node unless
+ * Runs the commands of docs/operate/datacenters.md and docs/operate/failover.md with TLS, tokens and two event loops. East has one node unless
  * {@code -Dfailover.nodes=3} is set, and west has three.
  */
 @EnabledOnOs(OS.LINUX)
 class FailoverIT {
-    private static final Path DOCS = Path.of(System.getProperty("repository"), "docs");
+    private static final Path DOCS = Path.of(System.getProperty("repository"), "docs/operate");
     private static final Pattern MACHINE = Pattern.compile("\\b([ew])([123])\\b");
     private static final int EAST_NODES = Integer.getInteger("failover.nodes", 1);
     private static final int KEYS = 200;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the tests and commands of docs/testing-applications.md, each with a node of its own from {@code kvctl dev run}. */
+/** Runs the tests and commands of docs/develop/testing-applications.md, each with a node of its own from {@code kvctl dev run}. */
 final class DevRunPageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -137,7 +137,7 @@ final class DevRunPageIT {
     private String runSection(String title) throws IOException, InterruptedException {
         Matcher section = Pattern.compile(
                         "(?s)\n## " + title + "\n\nSave this as `(.*?)`.*?```\\w+\n(.*?)```\n\n    (.*?)\n")
-                .matcher(Files.readString(Sdk.REPOSITORY.resolve("docs/testing-applications.md")));
+                .matcher(Files.readString(Sdk.REPOSITORY.resolve("docs/develop/testing-applications.md")));
         assertThat(section.find()).as(title).isTrue();
         Path file = shop.resolve(section.group(1));
         Files.createDirectories(file.getParent());

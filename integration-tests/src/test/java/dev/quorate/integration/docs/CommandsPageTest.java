@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** {@code docs/commands.md} follows the help of both programs, which only this module has on one class path. */
+/** {@code docs/reference/commands.md} follows the help of both programs, which only this module has on one class path. */
 final class CommandsPageTest {
-    private static final Path PAGE = Path.of("../docs/commands.md");
+    private static final Path PAGE = Path.of("../docs/reference/commands.md");
     private static final String MARK = "<!-- The rest is generated from the commands' help. -->\n";
 
     @Test

@@ -14,12 +14,12 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** HAProxy with the configuration of docs/load-balancers.md, in which only the addresses are replaced. */
+/** HAProxy with the configuration of docs/operate/load-balancers.md, in which only the addresses are replaced. */
 record Haproxy(Process process, int port) implements AutoCloseable {
     /** Skips the test if HAProxy is not installed. The cluster has three nodes with monitoring ports. */
     static Haproxy before(Cluster cluster, Path folder) throws IOException {
         Matcher example = Pattern.compile("(?s)```\n(defaults\n.*?)```")
-                .matcher(Files.readString(ThisRelease.CHECKOUT.resolve("docs/load-balancers.md")));
+                .matcher(Files.readString(ThisRelease.CHECKOUT.resolve("docs/operate/load-balancers.md")));
         assertThat(example.find()).isTrue();
         int port = FreePorts.next();
         String text = example.group(1)

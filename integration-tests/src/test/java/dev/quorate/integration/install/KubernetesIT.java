@@ -72,7 +72,7 @@ final class KubernetesIT {
                 .hasSize(5)
                 .allMatch(argument -> argument.contains("=" + mount + "/"));
         String sources = "volumes/0/projected/sources/";
-        assertThat(Files.readString(Path.of(REPOSITORY, "docs/redis-gateway.md")))
+        assertThat(Files.readString(Path.of(REPOSITORY, "docs/operate/redis-gateway.md")))
                 .contains(
                         "secret generic "
                                 + Manifests.at(pod, sources + "0/secret/name").getAsString()
@@ -162,7 +162,7 @@ final class KubernetesIT {
                     folder.resolve("configuration").resolve(file.getKey()),
                     file.getValue().getAsString());
         }
-        assertThat(Files.readString(Path.of(REPOSITORY, "docs/kubernetes.md")))
+        assertThat(Files.readString(Path.of(REPOSITORY, "docs/operate/kubernetes.md")))
                 .contains("secret generic "
                         + manifests.statefulSet(sources + "1/secret/name").getAsString() + " --from-file=ca.pem");
         Files.writeString(

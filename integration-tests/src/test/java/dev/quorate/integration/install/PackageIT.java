@@ -76,13 +76,13 @@ final class PackageIT {
         assertThat(unpacked.exitCode()).as("%s", unpacked).isZero();
     }
 
-    /** As docs/install.md says, with one file for all. The nodes share a machine here, so each is given its address and folder. */
+    /** As docs/operate/install.md says, with one file for all. The nodes share a machine here, so each is given its address and folder. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void foundsAClusterWithOneFileForAllMachines() throws Exception {
         List<SeededNode> nodes = List.of(new SeededNode(folder), new SeededNode(folder), new SeededNode(folder));
         Matcher documented = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(ThisRelease.CHECKOUT.resolve("docs/install.md")));
+                .matcher(Files.readString(ThisRelease.CHECKOUT.resolve("docs/operate/install.md")));
         assertThat(documented.find()).isTrue();
         String seeds = nodes.stream().map(node -> node.host).collect(Collectors.joining(", "));
         Path file = Files.writeString(

@@ -34,9 +34,9 @@ final class VersionsTest {
                 new Place("deploy/kubernetes/kustomization.yaml", "newTag: (\\S+)"),
                 new Place("deploy/kubernetes/redis/kustomization.yaml", "newTag: (\\S+)"),
                 new Place("CHANGELOG.md", "(?s)\\A.*?\n## ([0-9]\\S*)"),
-                new Place("docs/install.md", "(?:`kvnode|rack1) +([0-9][0-9.]+)"),
-                new Place("docs/upgrade.md", "quorate_(\\S+)_all\\.deb"),
-                new Place("docs/upgrade.md", "\\|Version\\|.*\n.*\n\\|([^|]+)"));
+                new Place("docs/operate/install.md", "(?:`kvnode|rack1) +([0-9][0-9.]+)"),
+                new Place("docs/operate/upgrade.md", "quorate_(\\S+)_all\\.deb"),
+                new Place("docs/operate/upgrade.md", "\\|Version\\|.*\n.*\n\\|([^|]+)"));
     }
 
     @ParameterizedTest

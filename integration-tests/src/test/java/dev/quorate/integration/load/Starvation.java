@@ -53,7 +53,7 @@ public final class Starvation {
                 .retryReserve(AMPLE_RETRIES);
     }
 
-    /** @param reason as in docs/errors.md */
+    /** @param reason as in docs/reference/errors.md */
     public static boolean explainsReason(String reason) {
         return REASONS.stream().anyMatch(known -> known.name().equals(reason));
     }

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/redis.md} has the commands that the gateway serves, and promises only the libraries and versions that the tests run. */
+/** {@code docs/start/redis-libraries.md} has the commands that the gateway serves, and promises only the libraries and versions that the tests run. */
 final class RedisPageTest {
-    private static final Path PAGE = ThisRelease.CHECKOUT.resolve("docs/redis.md");
+    private static final Path PAGE = ThisRelease.CHECKOUT.resolve("docs/start/redis-libraries.md");
     private static final String MARK = "<!-- RedisPageTest generates this table. -->\n";
 
     private static final Map<String, List<String>> PINS = Map.of(

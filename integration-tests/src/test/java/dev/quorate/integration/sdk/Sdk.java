@@ -34,7 +34,7 @@ public enum Sdk {
     private static final String COPY = """
             mkdir -p "$QUORATE"
             tar -C "$REPOSITORY" --exclude=node_modules --exclude=dist --exclude=venv --exclude=bin --exclude=build \
-                -c %s proto/src/main docs/errors.md docs/hash-vectors.csv .gitignore LICENSE \
+                -c %s proto/src/main docs/reference/errors.md docs/hash-vectors.csv .gitignore LICENSE \
                 integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv \
                 integration-tests/sdk-conformance/partition-vectors.csv | tar -C "$QUORATE" -x
             """;

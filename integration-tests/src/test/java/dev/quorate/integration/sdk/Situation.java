@@ -149,7 +149,7 @@ record Situation(String name, List<Line> lines) {
     static List<Situation> all() throws IOException {
         return in(
                 REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"),
-                REPOSITORY.resolve("docs/errors.md"));
+                REPOSITORY.resolve("docs/reference/errors.md"));
     }
 
     /** A situation with {@code %REASON} is repeated for each reason in the table of errors that has the columns in its name. */

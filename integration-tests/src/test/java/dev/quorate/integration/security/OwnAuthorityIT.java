@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster whose certificates come from openssl: a root, an intermediate, and keys of RSA and ECDSA in the three encodings of PEM. */
 @EnabledOnOs(OS.LINUX)
 class OwnAuthorityIT {
-    private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/security.md");
+    private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/operate/security.md");
 
     /** {@code issue FILE COMMON_NAME EXTENSIONS} signs FILE.key, and writes the chain to FILE.crt. */
     private static final String FUNCTIONS = """

@@ -22,9 +22,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Takes a cluster under load from plaintext to TLS and users, and changes its authority, with all the commands of {@code docs/security.md}. */
+/** Takes a cluster under load from plaintext to TLS and users, and changes its authority, with all the commands of {@code docs/operate/security.md}. */
 public final class Securing {
-    private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/security.md");
+    private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/operate/security.md");
     private static final Pattern BLOCK = Pattern.compile("(?m)(^    kvctl .*\\n)+");
 
     private static final int OPERATIONS = 100;

@@ -48,7 +48,7 @@ class DocsTest {
     @Test
     void everyReasonIsDescribedWithItsStatus() throws IOException {
         Path reasons = ROOT.resolve("proto/src/main/proto/quorate/kv/v1/error_reason.proto");
-        String page = Files.readString(ROOT.resolve("docs/errors.md"));
+        String page = Files.readString(ROOT.resolve("docs/reference/errors.md"));
         String table = page.substring(page.indexOf("\n## Reasons\n"), page.indexOf("\n## Reasons of the SDKs\n"));
 
         assertThat(found("\\|`([A-Z_]+`\\|`[A-Z_]+)`\\|", table))
@@ -60,8 +60,8 @@ class DocsTest {
 
     @Test
     void everyMetricAndSettingExists() throws IOException {
-        List<String> metrics = found("(?m)^\\|`(quorate_[a-z_]+)`", ROOT.resolve("docs/metrics.md"));
-        List<String> settings = found("(?m)^\\|`([a-zA-Z.]+)`", ROOT.resolve("docs/configuration.md"));
+        List<String> metrics = found("(?m)^\\|`(quorate_[a-z_]+)`", ROOT.resolve("docs/reference/metrics.md"));
+        List<String> settings = found("(?m)^\\|`([a-zA-Z.]+)`", ROOT.resolve("docs/reference/configuration.md"));
         for (Path page : pages()) {
             assertThat(found("(quorate_[a-z][a-z_]+)", page))
                     .as("%s", page)

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A list in {@code docs/} that follows the code, with a table for each subsystem. With {@code -Ddocs.write=true}, tests write it anew. A row stays in the table
+ * A list in {@code docs/reference} that follows the code, with a table for each subsystem. With {@code -Ddocs.write=true}, tests write it anew. A row stays in the table
  * where the page has it, and a new row joins the name with which it shares the longest prefix.
  */
 public final class GeneratedTable {
@@ -31,7 +31,7 @@ public final class GeneratedTable {
      * @param rows the other cells by the name in the first one. An empty cell is written by hand, and keeps its text; the last cell must not stay empty
      */
     public static void check(String page, String head, SortedMap<String, List<String>> rows) throws IOException {
-        Path file = Path.of("../../docs", page);
+        Path file = Path.of("../../docs/reference", page);
         String text = Files.readString(file);
         Pattern tables = Pattern.compile("(" + Pattern.quote(head) + "\n.*\n)((?:\\|.*\n)*)");
         List<PresentRow> present = tables.matcher(text)

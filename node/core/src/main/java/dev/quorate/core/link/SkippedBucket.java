@@ -87,7 +87,7 @@ public record SkippedBucket(String name, String reason, String cure) {
 
     private static String replace(Bucket own, String where) {
         return "save the keys of " + own.name() + " " + where
-                + ", drop it, and create it like the other; see 'A bucket is not carried' in docs/datacenters.md";
+                + ", drop it, and create it like the other; see 'A bucket is not carried' in docs/operate/datacenters.md";
     }
 
     /** The command stands between quotes itself, so a byte that a shell would interpret is given as a number. */

@@ -25,7 +25,7 @@ public final class ConfigText {
     public static String template() {
         return """
             # Configuration of a Quorate node. A setting that is left out has the value shown here.
-            # An environment variable overrides it: QUORATE_STORAGE_DIR for storage.dir. All settings: docs/configuration.md.
+            # An environment variable overrides it: QUORATE_STORAGE_DIR for storage.dir. All settings: docs/reference/configuration.md.
 
             # The same on all nodes with which the cluster begins.
             cluster:
@@ -49,7 +49,7 @@ public final class ConfigText {
               admin: 127.0.0.1:7402
 
             # All nodes with which the cluster begins, including this one; without the list it is the only one. Two replicas of a
-            # key are never on one host. A node that joins later has 'join' instead of all this: see docs/operations.md.
+            # key are never on one host. A node that joins later has 'join' instead of all this: see docs/operate/adding-and-removing-nodes.md.
             # members:
             #   - {id: n1, client: 127.0.0.1:7400, peer: 127.0.0.1:7401, admin: 127.0.0.1:7402, host: h1}
             #   - {id: n2, client: 127.0.0.1:7410, peer: 127.0.0.1:7411, admin: 127.0.0.1:7412, host: h2}
@@ -150,10 +150,10 @@ public final class ConfigText {
               peerQueue: 32MiB
               unaryShortcut: true
 
-            # Encrypts all connections, and allows addresses that other machines can reach: see docs/security.md.
+            # Encrypts all connections, and allows addresses that other machines can reach: see docs/operate/security.md.
             # tls: {ca: ca.pem}
 
-            # The live page, Prometheus metrics and probes, without encryption or users: see docs/monitoring.md.
+            # The live page, Prometheus metrics and probes, without encryption or users: see docs/operate/monitoring.md.
             # metrics:
             #   listen: 127.0.0.1:7403
 

@@ -37,7 +37,7 @@ final class YamlSection {
         final List<String> problems = new ArrayList<>();
         /** Variables that override a setting; others that look alike are typing errors. */
         final Set<String> variablesKnown = new TreeSet<>();
-        /** Default and range of each setting by name, for docs/configuration.md; empty if its type has none. */
+        /** Default and range of each setting by name, for docs/reference/configuration.md; empty if its type has none. */
         final SortedMap<String, List<String>> documented = new TreeMap<>();
 
         Reading(String file, Map<String, String> environment) {

@@ -68,7 +68,7 @@ final class CurrentTls {
             throw new IllegalArgumentException("tls.ca now holds an unrelated authority, "
                     + changed.anchor().getSubjectX500Principal()
                     + ", which would cut off clients and other nodes. Put the former file back before the next restart,"
-                    + " which would adopt this one. To change the authority, see docs/security.md");
+                    + " which would adopt this one. To change the authority, see docs/operate/security.md");
         }
         present(changed);
         logRemarks();

@@ -240,7 +240,7 @@ public final class TransportSecurity implements AutoCloseable {
     private void remind() {
         warnings().forEach(warning -> LOG.warn("{}", warning));
         if (insecure && rule != Security.TLS) {
-            LOG.warn("'insecure: true' lets other machines connect without encryption: see docs/security.md");
+            LOG.warn("'insecure: true' lets other machines connect without encryption: see docs/operate/security.md");
         } else if (tls != null && rule != Security.TLS) {
             LOG.warn(
                     "the cluster is not secure yet, and callers without credentials may be admins: run kvctl cluster secure");

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code docs/configuration.md} has all settings, with their defaults and ranges. */
+/** {@code docs/reference/configuration.md} has all settings, with their defaults and ranges. */
 class SettingsPageTest {
     /** With an item in each list, since the settings of an item are known only when one is read. */
     private static final String FOUNDING = """

@@ -71,7 +71,7 @@ class LoadMeterTest {
     /** A name that is not registered would read as 0 for ever. */
     @Test
     void theCounterOfEachIncidentExists() throws IOException {
-        String page = Files.readString(Path.of("../../docs/metrics.md"));
+        String page = Files.readString(Path.of("../../docs/reference/metrics.md"));
         for (IncidentKind kind : IncidentKind.values()) {
             assertThat(page).contains("|`quorate_" + kind.counter + "`|counter|");
         }

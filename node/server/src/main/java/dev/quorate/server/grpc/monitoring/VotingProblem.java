@@ -30,7 +30,7 @@ public record VotingProblem(String text, String next) {
                     "cannot vote, and the cluster can make no change, because the votes of " + String.join(", ", lost)
                             + " were lost with their disks. Reads and writes still work",
                     "choose new voters with 'kvctl cluster recover " + String.join(" ", lost)
-                            + "', as docs/operations.md describes"));
+                            + "', as docs/operate/adding-and-removing-nodes.md describes"));
         }
         List<String> missing = ProtoValues.names(topology.unreachableVoters());
         return Optional.of(new VotingProblem(

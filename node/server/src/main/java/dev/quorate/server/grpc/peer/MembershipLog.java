@@ -41,7 +41,7 @@ public final class MembershipLog implements MembershipListener {
             // Nodes that start together seldom do so within seconds.
             LOG.atLevel(now.setAside() || now.isDisputed() ? Level.WARN : Level.INFO)
                     .log(
-                            "this node has a problem with the time: {}. Next: {}. See docs/clocks.md",
+                            "this node has a problem with the time: {}. Next: {}. See docs/concepts/clocks.md",
                             clock.getProblem(),
                             clock.getNext());
         } else if (before.trust() != ClusterClock.Trust.UNKNOWN) {
@@ -52,7 +52,7 @@ public final class MembershipLog implements MembershipListener {
     @Override
     public void timeMoved(long millis) {
         LOG.warn(
-                "the cluster's time has moved {} by {}, as after a suspend or when clocks are set. {}. See docs/clocks.md",
+                "the cluster's time has moved {} by {}, as after a suspend or when clocks are set. {}. See docs/concepts/clocks.md",
                 millis < 0 ? "back" : "forward",
                 ClockMessages.amount(millis),
                 millis < 0
@@ -72,7 +72,7 @@ public final class MembershipLog implements MembershipListener {
         LOG.error(
                 "other nodes have heartbeat {} of this node, which has only reached {}: an older copy of its data was restored, or it"
                         + " runs twice. It answers no reads of a slot until it has compared it with the other owners. Next: stop no other"
-                        + " node until this one is READY. If this line repeats, stop one of the two processes. See \"Start a node from an older copy\" in docs/disk.md",
+                        + " node until this one is READY. If this line repeats, stop one of the two processes. See \"Start a node from an older copy\" in docs/operate/disks.md",
                 Heartbeat.text(known),
                 Heartbeat.text(own));
     }
@@ -82,7 +82,7 @@ public final class MembershipLog implements MembershipListener {
         LOG.error(
                 "{} remembers that the log of this node was synced up to LSN {}, but it ended at {}: an older copy of its data was restored, or the disk"
                         + " has lost synced writes. It answers no reads of a slot until it has compared it with the other owners. Next: stop no other"
-                        + " node until this one is READY. See \"Start a node from an older copy\" in docs/disk.md",
+                        + " node until this one is READY. See \"Start a node from an older copy\" in docs/operate/disks.md",
                 peer,
                 knownLsn,
                 ownLsn);
