@@ -1,4 +1,4 @@
-"""Checks what docs/develop/recipes.md and docs/develop/query-recipes.md say of their programs. RecipesIT makes the module `recipes` of both pages."""
+"""Checks what docs/develop/recipes.md says of its programs. RecipesIT makes the module `recipes` of that page."""
 
 import threading
 import time

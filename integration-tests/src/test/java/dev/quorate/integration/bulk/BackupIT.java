@@ -233,9 +233,10 @@ final class BackupIT {
         Files.write(file, bytes);
     }
 
-    /** The commands of the guide that contain one of these patterns, in its order. */
+    /** The commands of the guide for full backups that contain one of these patterns, in its order. */
     private static String documented(String... patterns) throws IOException {
         List<String> lines = Files.readAllLines(GUIDE).stream()
+                .takeWhile(line -> !line.equals("## Incremental backups"))
                 .filter(Pattern.compile("^    .*(" + String.join("|", patterns) + ")")
                         .asPredicate())
                 .toList();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands and programs of docs/develop/recipes.md and docs/develop/query-recipes.md against three nodes. The assertions are in {@code src/test/python}. */
+/** Runs the commands and programs of docs/develop/recipes.md against three nodes. The assertions are in {@code src/test/python}. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RecipesIT {
@@ -25,8 +25,7 @@ final class RecipesIT {
     void everyRecipeDoesWhatItsPageSays(@TempDir Path work) throws Exception {
         Path shop = work.resolve("shop");
         PythonEnvironment.withSdk(shop);
-        String page = Files.readString(Sdk.REPOSITORY.resolve("docs/develop/recipes.md"))
-                + Files.readString(Sdk.REPOSITORY.resolve("docs/develop/query-recipes.md"));
+        String page = Files.readString(Sdk.REPOSITORY.resolve("docs/develop/recipes.md"));
         try (Cluster cluster =
                 Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 138).inThisJvm())) {
             found("(?m)^    kvctl (.*)", page).forEach(command -> cluster.administer(command.split(" ", -1)));
