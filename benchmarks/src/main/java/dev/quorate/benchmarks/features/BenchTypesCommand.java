@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "With --group-keys, it measures a bucket with a separator instead. It compares gets and overwrites with those of an ordinary bucket, a query for"
-                    + " the newest 20 of 100 keys with a set and gets, and that query in one large group with the same in a small one.",
+                    + " the newest 20 of 100 keys with a set and gets, and that query in one large partition with the same in a small one.",
             "",
             "Examples:",
             "  kvctl bench types --etcd etcd",
@@ -69,7 +69,7 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     @Option(
             names = "--group-keys",
             paramLabel = "NUMBER",
-            description = "Measure groups and queries, with so many keys in the large group.")
+            description = "Measure partitions and queries, with so many keys in the large partition.")
     private @Nullable Long groupKeys;
 
     @Option(

@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
             "With --only turns, one node joins under that load while the transfers run and pause by turns. Use it on a"
                     + " machine whose speed varies.",
             "",
-            "With --group-keys, one group of a bucket with a separator is written while a node is stopped. Anti-entropy repairs it, and then it moves,"
+            "With --group-keys, one partition of a bucket with a separator is written while a node is stopped. Anti-entropy repairs it, and then it moves,"
                     + " because a fourth node replaces that node. The other keys meanwhile get a third of the highest rate.",
             "",
             "With --only data, three nodes with all keys take snapshots, are restored from one, refill an empty disk, repair a node that lacks 1 %% of"
@@ -124,7 +124,7 @@ public final class BenchJoinCommand extends OwnNodesCommand {
     @Option(
             names = "--group-keys",
             paramLabel = "NUMBER",
-            description = "Measure the repair and the move of one group with so many keys.")
+            description = "Measure the repair and the move of one partition with so many keys.")
     private @Nullable Long groupKeys;
 
     @Option(

@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
             "With --versus, a node of another build takes turns with this one, and only the load is measured. A turn includes its flushes and merges.",
             "",
             "With --groups, two nodes take such turns with the same keys. Only the bucket of the first has a separator, so the ratio is the cost of the index"
-                    + " of sort keys. Each new key goes to the next group.",
+                    + " of sort keys. Each new key goes to the next partition.",
             "",
             "Examples:",
             "  kvctl bench load --keys 100000000",

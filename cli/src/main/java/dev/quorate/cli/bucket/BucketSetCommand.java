@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Nodes apply the change within seconds. --ttl does not change values that exist. To lower R"
                     + " without missing older writes: raise W, run 'kvctl repair start --wait', then lower R. For"
-                    + " a lower N, or another type, separator, dictionary or longest life, see 'kvctl bucket copy'.",
+                    + " a lower N, or another type, separator, dictionary or maximum TTL, see 'kvctl bucket copy'.",
             "",
             "Examples:",
             "  kvctl bucket set carts --w 3",

@@ -76,7 +76,7 @@ public final class ImportCommand extends KvctlCommand {
     @Option(
             names = "--from-ca",
             paramLabel = "FILE",
-            description = "The authority of that server, in PEM. Default: those of the system.")
+            description = "The CA of that server, in PEM. Default: those of the system.")
     private @Nullable Path fromCa;
 
     @Option(names = "--match", paramLabel = "PATTERN", description = "With --from: only keys that match, as in SCAN.")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** Creates an authority, or replaces one in two steps. */
 @Command(
         name = "ca",
-        description = "Print a new certificate authority with its private key, or replace one.",
+        description = "Print a new certificate authority (CA) with its private key, or replace one.",
         footer = {
             "",
             "Everyone who can read the file can run a node and administer the cluster.",
@@ -33,13 +33,13 @@ final class CertCaCommand extends CertCommand {
     @Option(
             names = "--add-to",
             paramLabel = "FILE",
-            description = "Add a new authority to this file. It issues from now on; the old ones stay trusted.")
+            description = "Add a new CA to this file. It issues from now on; the old ones stay trusted.")
     private @Nullable Path addTo;
 
     @Option(
             names = "--remove-old",
             paramLabel = "FILE",
-            description = "Keep only the authority that issues, once all nodes and clients have it.")
+            description = "Keep only the CA that issues, once all nodes and clients have it.")
     private @Nullable Path removeOld;
 
     @Option(names = "--out", paramLabel = "FILE", description = NewFile.SECRET_HELP)

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** Prints what clients need to recognise the cluster. */
 @Command(
         name = "show",
-        description = "Print the certificates of the authority without its key, for clients and linked clusters.",
+        description = "Print the certificates of the CA without its key, for clients and linked clusters.",
         footer = {"", "Example:", "  kvctl cert show --ca ca.pem --out ca.crt"})
 final class CertShowCommand extends CertCommand {
     @Option(names = "--out", paramLabel = "FILE", description = "Write them to this new file. Nothing is overwritten.")

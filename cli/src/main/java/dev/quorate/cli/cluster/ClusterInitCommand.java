@@ -29,14 +29,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description =
-                "Found a cluster of the nodes that wait for one, or write configuration files that list its members.",
+                "Bootstrap a cluster of the nodes that wait for one, or write configuration files that list its members.",
         footer = {
             "",
             "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. With fewer hosts than replicas, each key has one on each host, until 'kvctl cluster replicas' raises that.",
             "",
-            "With your own authority, it also prints the token of the user 'admin'. " + WaitingNodes.LOST_TOKEN + ".",
+            "With your own CA, it also prints the token of the user 'admin'. " + WaitingNodes.LOST_TOKEN + ".",
             "",
-            "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes founding files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
+            "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes bootstrap files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
             "Examples:",
             "  kvctl cert ca --out ca.pem                once; copy it to each machine",
@@ -72,7 +72,7 @@ public final class ClusterInitCommand extends KvctlCommand {
             names = "--out",
             paramLabel = "FOLDER",
             defaultValue = ".",
-            description = "Write founding files to this folder. Default: the current one.")
+            description = "Write bootstrap files to this folder. Default: the current one.")
     private Path out;
 
     @Option(
@@ -81,7 +81,7 @@ public final class ClusterInitCommand extends KvctlCommand {
             split = ",",
             defaultValue = "127.0.0.1:7400",
             description =
-                    "Write founding files for nodes with these client addresses. Default: one node, ${DEFAULT-VALUE}.")
+                    "Write bootstrap files for nodes with these client addresses. Default: one node, ${DEFAULT-VALUE}.")
     private List<String> founders;
 
     @Option(
@@ -105,33 +105,33 @@ public final class ClusterInitCommand extends KvctlCommand {
     @Option(
             names = "--own-hosts",
             description =
-                    "In founding files: give each node its own host label, so that nodes on one machine can hold replicas of the"
+                    "In bootstrap files: give each node its own host label, so that nodes on one machine can hold replicas of the"
                             + " same key.")
     private boolean ownHosts;
 
     @Option(
             names = "--insecure",
             description =
-                    "In founding files: allow addresses that other machines can reach, without encryption or authentication.")
+                    "In bootstrap files: allow addresses that other machines can reach, without encryption or authentication.")
     private boolean insecure;
 
     @Option(
             names = "--like",
             paramLabel = "FILE",
             description =
-                    "Make a cluster that can be linked with another one, and has its replicas and slots unless you set them. FILE is from 'kvctl cluster family' there; for founding files, it is the file of a founding node there.")
+                    "Make a cluster that can be linked with another one, and has its replicas and slots unless you set them. FILE is from 'kvctl cluster family' there; for bootstrap files, it is one of that cluster's bootstrap files.")
     private @Nullable Path like;
 
     @Option(
             names = "--token-only",
-            description = "With your own authority: print only the token of the user 'admin' on standard output.")
+            description = "With your own CA: print only the token of the user 'admin' on standard output.")
     private boolean tokenOnly;
 
     @Option(
             names = "--token-out",
             paramLabel = "FILE",
             description =
-                    "With your own authority: write the token of the user 'admin' to this new file, with mode 0600.")
+                    "With your own CA: write the token of the user 'admin' to this new file, with mode 0600.")
     private @Nullable Path tokenOut;
 
     @Override

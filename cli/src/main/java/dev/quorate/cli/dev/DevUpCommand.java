@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "'kvctl dev down' stops the nodes and keeps their data.",
-            "Of linked clusters, it also founds anew those that were wiped, and adds all",
+            "Of linked clusters, it also bootstraps those that were wiped, and adds all",
             "links that are missing.",
             "",
             "Examples:",

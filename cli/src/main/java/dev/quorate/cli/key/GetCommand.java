@@ -65,7 +65,7 @@ public final class GetCommand extends KeyCommand {
             names = "--touch",
             paramLabel = "DURATION",
             description = "Move the expiry of each value that has one to this time from now, for example 30m, unless"
-                    + " that gains less than a tenth of it. Never shortens a life.")
+                    + " that gains less than a tenth of it. Never shortens a TTL.")
     private @Nullable Duration touch;
 
     @Override

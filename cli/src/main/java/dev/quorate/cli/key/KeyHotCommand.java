@@ -30,13 +30,13 @@ import picocli.CommandLine.Option;
 /** Adds up the samples of all nodes. */
 @Command(
         name = "hot",
-        description = "Show the busiest keys, groups and slots of the last minute, and the largest groups.",
+        description = "Show the busiest keys, partitions and slots of the last minute, and the largest partitions.",
         footer = {
             "",
             "The rates are estimates: under load, each node keeps about 2500 of the operations that clients send to it. So a key is"
                     + " found if it has about 0.3 %% of a node's operations. Scans do not count. Exits with 5 if a node does not answer.",
             "",
-            "A group is the keys with one partition key, in a bucket that has a separator. Each page of a query counts for its group and its slot. RECORDS includes deleted and expired keys until they are collected."
+            "A partition is the keys with one partition key, in a bucket that has a separator. The output calls it a group. Each page of a query counts for its partition and its slot. RECORDS includes deleted and expired keys until they are collected."
         })
 public final class KeyHotCommand extends KvctlCommand {
     private static final int MOST = 100;
@@ -44,7 +44,7 @@ public final class KeyHotCommand extends KvctlCommand {
     @Option(
             names = "--limit",
             paramLabel = "NUMBER",
-            description = "Keys to show, and as many groups and slots. Default: ${DEFAULT-VALUE}.")
+            description = "Keys to show, and as many partitions and slots. Default: ${DEFAULT-VALUE}.")
     private int limit = 10;
 
     /** Per second. */

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Adds one side of a link. */
 @Command(
         name = "add",
-        description = "Link this cluster to another one, or change the addresses or the authority of a link.",
+        description = "Link this cluster to another one, or change the addresses or the CA of a link.",
         footer = {
             "",
             "Run it in both clusters: nothing is sent until each has a link to the other.",
@@ -56,7 +56,7 @@ final class LinkAddCommand extends KvctlCommand {
             names = "--link-ca",
             paramLabel = "FILE",
             description =
-                    "The other cluster's ca.crt, if its authority is not this cluster's. It admits the link and no member.")
+                    "The other cluster's ca.crt, if its CA is not this cluster's. It admits the link and no member.")
     private @Nullable Path authorityFile;
 
     @Override

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
         subcommands = {LinkAddCommand.class, LinkStatusCommand.class, LinkWaitCommand.class, LinkRemoveCommand.class},
         footer = {
             "",
-            "Found the second cluster with 'kvctl cluster init --like', then run in each:",
+            "Bootstrap the second cluster with 'kvctl cluster init --like', then run in each:",
             "  kvctl link add OTHER --at HOST:7401"
         })
 public final class LinkGroup {}

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
         footer = {
             "",
             "The gateway stores nothing, so several may serve the same buckets. It acts as the user of --token-file or"
-                    + " --certificate, and refuses a --ca file with the authority's key. It reads the files of the token,"
+                    + " --certificate, and refuses a --ca file with the CA's key. It reads the files of the token,"
                     + " the passwords and its own certificate again when they change.",
             "",
             "Once it serves, it prints its URL. On SIGTERM it answers the commands that have begun, and exits with 0.",

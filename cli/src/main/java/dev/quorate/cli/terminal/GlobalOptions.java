@@ -36,7 +36,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description =
-                    "Connect with TLS to nodes of this certificate authority; as an administrator, if the file has its key and"
+                    "Connect with TLS to nodes of this certificate authority (CA); as an administrator, if the file has its key and"
                             + " neither token nor certificate is given. Environment: KVCTL_CA. Default: ca.pem of the local cluster, else"
                             + " /etc/quorate/ca.pem if it is readable; 'none' for plaintext.")
     private @Nullable Path ca;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
         footer = {
             "",
             "Without 'anonymous', requests without credentials are refused; 'kvctl cluster status' lists the"
-                    + " clients that still send such. The last admin stays, unless the nodes have an authority that"
+                    + " clients that still send such. The last admin stays, unless the nodes have a CA that"
                     + " issues admin certificates.",
             "",
             "Examples:",

@@ -93,7 +93,7 @@ class FailoverIT {
         String later = succeeds("-e w1 user add till --write carts").out().strip();
 
         start("e", EAST_NODES);
-        runSection("failover.md", "## Found the lost cluster again");
+        runSection("failover.md", "## Bootstrap the lost cluster again");
         assertHoldsAll("e", token);
         assertRefuses("e1", revoked);
         write("e", later, KEYS, "back");

@@ -27,10 +27,10 @@ final class RunOptions {
             paramLabel = "HOST[:PORT]",
             split = ",",
             description =
-                    "Nodes through which this one joins, or with which it founds a cluster. The same on all machines. Setting: join.seeds.")
+                    "Nodes through which this one joins, or with which it bootstraps a cluster. The same on all machines. Setting: join.seeds.")
     List<String> seeds = new ArrayList<>();
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "The authority, from 'kvctl cert ca'. Setting: tls.ca.")
+    @Option(names = "--ca", paramLabel = "FILE", description = "The certificate authority (CA), from 'kvctl cert ca'. Setting: tls.ca.")
     @Nullable
     Path ca;
 

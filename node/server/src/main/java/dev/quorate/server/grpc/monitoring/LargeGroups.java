@@ -36,7 +36,7 @@ public final class LargeGroups {
         this.local = local;
         metrics.gauge(
                 GAUGE,
-                "Records in the fullest leaf of the hash tree, which bounds the largest group; 0 below 1000, and if no bucket has a separator",
+                "Records in the fullest leaf of the hash tree, which bounds the largest partition; 0 below 1000, and if no bucket has a separator",
                 () -> fullestLeaves().stream()
                         .mapToInt(CountedLeaf::records)
                         .max()

@@ -201,7 +201,7 @@ public final class SpaceKeeper implements MergeAdvisor {
         metrics.gauge("storage_live_bytes", "Estimate of the live data", () -> usage().liveBytes());
         metrics.gauge("storage_disk_in_use_bytes", "All files of the node", () -> usage().inUseBytes());
         metrics.gauge("storage_spare_bytes", "Room held for deletes on a full disk", () -> usage().spareBytes());
-        metrics.gauge("storage_order_bytes", "Index of the sort keys of all groups", tables.sizes()::orderBytes);
+        metrics.gauge("storage_order_bytes", "Index of the sort keys of all partitions", tables.sizes()::orderBytes);
         metrics.gauge(
                 "storage_index_bytes",
                 "Page cache that filters and block indexes need",
