@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backs up a cluster under load with the commands of docs/operate/backup.md, deletes it, and restores into one of another size. With {@code -Dbackup.full=true}, a
+ * Backs up a cluster under load as docs/operate/backup.md says, deletes it, and restores into one of another size. With {@code -Dbackup.full=true}, a
  * million keys go from three nodes into five.
  */
 @ExtendWith(NodeLogs.class)

@@ -20,25 +20,21 @@ import org.junit.jupiter.api.Test;
 
 /** What the documentation says about files and names is true. */
 class DocsTest {
-    private static final Path ROOT = Path.of("../..");
+    static final Path ROOT = Path.of("../..");
 
     @Test
     void everyLinkLeadsSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
         Map<Path, Set<String>> anchors = new HashMap<>();
         for (Path page : pages()) {
-            // A generic call in Go looks like a link.
-            String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
-            for (String link : found("\\]\\(([^)\\s]+)\\)", prose)) {
-                if (!link.matches("[a-z]+:.*")) {
-                    String[] parts = link.split("#", 2);
-                    Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
-                    if (!Files.exists(target)
-                            || parts.length == 2
-                                    && !anchors.computeIfAbsent(target.normalize(), DocsTest::anchors)
-                                            .contains(parts[1])) {
-                        broken.add(page + ": " + link);
-                    }
+            for (String link : links(page)) {
+                String[] parts = link.split("#", 2);
+                Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+                if (!Files.exists(target)
+                        || (parts.length == 2
+                                && !anchors.computeIfAbsent(target.normalize(), DocsTest::anchors)
+                                        .contains(parts[1]))) {
+                    broken.add(page + ": " + link);
                 }
             }
         }
@@ -106,16 +102,25 @@ class DocsTest {
         return files(ROOT, ".md");
     }
 
+    /** Those that stay within the repository. */
+    static List<String> links(Path page) throws IOException {
+        // A generic call in Go looks like a link.
+        String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
+        return found("\\]\\(([^)\\s]+)\\)", prose).stream()
+                .filter(link -> !link.matches("[a-z]+:.*"))
+                .toList();
+    }
+
     /** Without hidden folders and what builds and package managers write. */
-    private static List<Path> files(Path folder, String suffix) throws IOException {
+    static List<Path> files(Path folder, String... suffixes) throws IOException {
         List<Path> files = new ArrayList<>();
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.toList()) {
                 String name = entry.getFileName().toString();
-                if (name.endsWith(suffix)) {
+                if (Stream.of(suffixes).anyMatch(name::endsWith) && Files.isRegularFile(entry)) {
                     files.add(entry);
-                } else if (Files.isDirectory(entry) && !name.matches("\\..*|target|node_modules|venv")) {
-                    files.addAll(files(entry, suffix));
+                } else if (Files.isDirectory(entry) && !name.matches("\\..*|target|build|dist|node_modules|venv")) {
+                    files.addAll(files(entry, suffixes));
                 }
             }
         }
@@ -135,7 +140,7 @@ class DocsTest {
         return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-');
     }
 
-    private static List<String> found(String pattern, Path file) throws IOException {
+    static List<String> found(String pattern, Path file) throws IOException {
         return found(pattern, Files.readString(file));
     }
 

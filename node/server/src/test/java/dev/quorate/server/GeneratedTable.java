@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A list in {@code docs/reference} that follows the code, with a table for each subsystem. With {@code -Ddocs.write=true}, tests write it anew. A row stays in the table
- * where the page has it, and a new row joins the name with which it shares the longest prefix.
+ * A list in {@code docs/reference} that follows the code, with a table for each subsystem. With {@code -Ddocs.write=true}, tests write it anew. A row stays in
+ * the table where the page has it, and a new row joins the name with which it shares the longest prefix.
  */
 public final class GeneratedTable {
     /** @param tableStart the offset of its table in the page */
