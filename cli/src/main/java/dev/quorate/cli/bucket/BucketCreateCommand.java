@@ -77,8 +77,9 @@ final class BucketCreateCommand extends KvctlCommand {
     @Option(
             names = "--longest-life",
             paramLabel = "DURATION",
-            description = "The maximum TTL. Every value expires within this time of being written, and nodes free its space without"
-                    + " waiting for each other. Deletes then rely on clocks that differ by at most 5 minutes.")
+            description =
+                    "The maximum TTL. Every value expires within this time of being written, and nodes free its space without"
+                            + " waiting for each other. Deletes then rely on clocks that differ by at most 5 minutes.")
     private @Nullable Duration longestLife;
 
     @Option(

@@ -130,8 +130,7 @@ public final class ClusterInitCommand extends KvctlCommand {
     @Option(
             names = "--token-out",
             paramLabel = "FILE",
-            description =
-                    "With your own CA: write the token of the user 'admin' to this new file, with mode 0600.")
+            description = "With your own CA: write the token of the user 'admin' to this new file, with mode 0600.")
     private @Nullable Path tokenOut;
 
     @Override

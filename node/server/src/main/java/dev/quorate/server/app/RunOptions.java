@@ -30,7 +30,10 @@ final class RunOptions {
                     "Nodes through which this one joins, or with which it bootstraps a cluster. The same on all machines. Setting: join.seeds.")
     List<String> seeds = new ArrayList<>();
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "The certificate authority (CA), from 'kvctl cert ca'. Setting: tls.ca.")
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "The certificate authority (CA), from 'kvctl cert ca'. Setting: tls.ca.")
     @Nullable
     Path ca;
 
