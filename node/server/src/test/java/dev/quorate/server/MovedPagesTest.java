@@ -60,10 +60,10 @@ class MovedPagesTest {
 
     @Test
     void theSectionsThatMessagesQuoteExist() {
-        assertThat(DOCS.resolve(POINTERS.get("disk.md")))
+        assertThat(DOCS.resolve("operate/disks.md"))
                 .content()
                 .contains("# Damaged files\n", "# Start a node from an older copy\n");
-        assertThat(DOCS.resolve(POINTERS.get("datacenters.md"))).content().contains("# A bucket is not carried\n");
+        assertThat(DOCS.resolve("operate/datacenters.md")).content().contains("# A bucket is not carried\n");
     }
 
     /** Programs read these, so a pointer could not replace them. */
