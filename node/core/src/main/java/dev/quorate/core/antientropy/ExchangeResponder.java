@@ -1,6 +1,5 @@
 package dev.quorate.core.antientropy;
 
-import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -12,6 +11,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.LeafSums;

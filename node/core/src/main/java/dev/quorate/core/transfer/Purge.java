@@ -138,7 +138,9 @@ final class Purge {
             remove(hash, lookup, entry.value().length());
             passed(range, page);
         };
-        boolean accepted = inTaskOfScan ? local.records().update(entry, removal) : local.records().update(hash, removal);
+        boolean accepted = inTaskOfScan
+                ? local.records().update(entry, removal)
+                : local.records().update(hash, removal);
         if (!accepted) {
             missed = true;
             passed(range, page);

@@ -5,8 +5,6 @@ import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.AwaitSnapshotRequest;
 import dev.quorate.proto.admin.v1.AwaitSnapshotResponse;
@@ -33,6 +31,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -142,7 +142,8 @@ class RestoreCommandTest {
         Path plan = plan(listIn(first), ID, 2);
 
         assertThat(restore(1, plan, first)).isZero();
-        assertThat(restore(2, plan, folder.resolve("archived/n2/data/snapshots/friday"))).isZero();
+        assertThat(restore(2, plan, folder.resolve("archived/n2/data/snapshots/friday")))
+                .isZero();
         assertThat(restore(3, plan, "--node", "n3")).isZero();
 
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, "")) {
@@ -266,7 +267,8 @@ class RestoreCommandTest {
     }
 
     private static SnapshotList listIn(Path part) throws IOException {
-        return CheckedJson.read(new PartFolder(part).lists().get(0), SnapshotList.newBuilder()).build();
+        return CheckedJson.read(new PartFolder(part).lists().get(0), SnapshotList.newBuilder())
+                .build();
     }
 
     private Path copyOf(Path part) throws IOException {
