@@ -59,7 +59,7 @@ class MethodRightsTest {
     void administrationNeedsAnAdminAndIsAuditedUnlessItOnlyReads() {
         for (String method : MethodRights.methods()) {
             // GetFamily reads secrets.
-            if (method.matches("quorate\\.admin\\..*/(Get(?!Family)|List|Inspect).*")) {
+            if (method.matches("quorate\\.admin\\..*/(Get(?!Family)|List|Inspect|Await).*")) {
                 assertThat(MethodRights.of(method)).as(method).isIn(Need.ADMIN, Need.FOUNDING);
             } else if (method.startsWith("quorate.admin.")) {
                 assertThat(MethodRights.of(method)).as(method).isIn(Need.AUDITED, Need.FOUNDING);
