@@ -2,6 +2,8 @@ package dev.quorate.server.app;
 
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
@@ -26,6 +28,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -62,10 +65,7 @@ class LargeAnswersTest {
                     .as("of all loops together")
                     .isBetween(15.0 * (1 << 20), 16.0 * (1 << 20));
             put(kv, "small", 10, ByteString.EMPTY);
-            ByteString context = put(kv, "large", 0, ByteString.EMPTY);
-            for (int i = 0; i < SIBLINGS; i++) {
-                put(kv, "large", 10_000, context);
-            }
+            fillWithSiblings(kv);
             for (String key : List.of("small", "large")) {
                 GetRequest all = get(key).toBuilder()
                         .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL))
@@ -124,10 +124,7 @@ class LargeAnswersTest {
     @Test
     void theNumberOfConcurrentInspectionsIsLimited(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {
-            ByteString context = put(nodes.kv(1), "large", 0, ByteString.EMPTY);
-            for (int i = 0; i < SIBLINGS; i++) {
-                put(nodes.kv(1), "large", 10_000, context);
-            }
+            fillWithSiblings(nodes.kv(1));
             ManagedChannel narrow = NettyChannelBuilder.forAddress(
                             nodes.node(1).adminAddress().resolve())
                     .usePlaintext()
@@ -199,12 +196,24 @@ class LargeAnswersTest {
         return GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     }
 
-    private static ByteString put(KvServiceGrpc.KvServiceBlockingStub kv, String key, int bytes, ByteString context) {
-        PutRequest put = PutRequest.newBuilder()
+    /** A put that has failed on a starved node may have added its sibling, so only the node knows when the key is full. */
+    private static void fillWithSiblings(KvServiceGrpc.KvServiceBlockingStub kv) {
+        PutRequest sibling = request("large", 10_000, put(kv, "large", 0, ByteString.EMPTY));
+        await().pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() -> assertThatThrownBy(() -> kv.put(sibling))
+                        .hasMessageContaining("more than " + SIBLINGS + " concurrent values"));
+    }
+
+    private static PutRequest request(String key, int bytes, ByteString context) {
+        return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFrom(new byte[bytes]))
                 .setContext(context)
                 .build();
+    }
+
+    private static ByteString put(KvServiceGrpc.KvServiceBlockingStub kv, String key, int bytes, ByteString context) {
+        PutRequest put = request(key, bytes, context);
         // Where the disk is slow, the log asks for patience now and then.
         return awaitNodes()
                 .ignoreException(StatusRuntimeException.class)
