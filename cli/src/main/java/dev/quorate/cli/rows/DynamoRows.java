@@ -81,6 +81,7 @@ final class DynamoRows implements JsonLines.Mapping {
         ByteString value = options.value != null
                 ? bytes(required(origin, attributes, options.value))
                 : (options.keepTypes ? item : plainMap(attributes, 0)).utf8();
+        joiner.warnOfMissingEscapes(origin, parts, sink);
         ByteString key = joiner.join(parts);
         // No two items of a table have the same whole key. Comparing only neighbours keeps the memory constant.
         if (key.equals(previousKey)) {

@@ -110,6 +110,7 @@ final class JsonRows implements JsonLines.Mapping {
             }
             parts.add(bytes(fields, name, "--key-column"));
         }
+        joiner.warnOfMissingEscapes(origin, parts, sink);
         joiner.warnOfNumbersAsText(origin, parts, sink);
         return joiner.join(parts);
     }

@@ -31,6 +31,9 @@ final class KeyJoiner {
     /** Of the first sort key that is a number; 0 until there is one. */
     private int firstWholeDigits;
 
+    /** Null until the first row. */
+    private @Nullable Boolean beganWithWholeNumber;
+
     KeyJoiner(FileOptions options) {
         this.options = options;
         ofBucket = options.bucketSeparator;
@@ -57,13 +60,41 @@ final class KeyJoiner {
                 && options.sortKeyType == null;
     }
 
-    /** For files without types, where only numbers of different lengths or with a sign show that the order of text may be unwanted. */
+    /** The option --sort-key-type, which would escape the partition key, takes exactly two parts. */
+    void warnOfMissingEscapes(Row.Origin origin, List<ByteString> parts, RowSink sink) {
+        if (ofBucket == null || options.sortKeyType != null || parts.size() != 2) {
+            return;
+        }
+        char escape = PartitionFormat.escape(ofBucket.value());
+        if (partitionKey(parts).toString(ISO_8859_1).indexOf(escape) >= 0) {
+            sink.warn(
+                    origin,
+                    "a partition key contains " + escape
+                            + ", which the SDKs' handles and --partition escape, so they will not find its keys; for them, delete the imported keys and import with --sort-key-type");
+        }
+    }
+
+    /**
+     * For files without types. The first row stands for its column, so that the warning comes while the import can still be stopped. In other rows, only
+     * numbers of different lengths or with a sign show that the order of text may be unwanted.
+     */
     void warnOfNumbersAsText(Row.Origin origin, List<ByteString> parts, RowSink sink) {
         if (!hasUnchosenOrder()) {
             return;
         }
-        Matcher number = NUMBER.matcher(parts.get(parts.size() - 1).toStringUtf8());
-        if (number.matches()) {
+        ByteString sortKey = parts.get(parts.size() - 1);
+        if (beganWithWholeNumber == null) {
+            beganWithWholeNumber = parts.size() == 2
+                    && DIGITS.matcher(sortKey.toStringUtf8()).matches()
+                    && !PartitionFormat.isNumber(sortKey);
+            if (beganWithWholeNumber) {
+                sink.warn(
+                        origin,
+                        "the sort key is a whole number, but is stored as text: queries give 10 before 9, and the SDKs' handles sort such texts above their numbers, so trim would delete those numbers first; for numbers, delete the imported keys and import with --sort-key-type number; for texts, add --sort-key-type text or --sort-key-digits");
+            }
+        }
+        Matcher number = NUMBER.matcher(sortKey.toStringUtf8());
+        if (!beganWithWholeNumber && number.matches()) {
             int wholeDigits = number.group(2).length();
             firstWholeDigits = firstWholeDigits == 0 ? wholeDigits : firstWholeDigits;
             if (wholeDigits != firstWholeDigits || !number.group(1).isEmpty()) {

@@ -84,6 +84,7 @@ final class TableColumns {
             warnOfOddKey(origin, part, sink);
             parts.add(ByteString.copyFromUtf8(part));
         }
+        joiner.warnOfMissingEscapes(origin, parts, sink);
         joiner.warnOfNumbersAsText(origin, parts, sink);
         Instant expiry = Expiries.of(expiryText(cells, ttl), expiryText(cells, expires), now);
         options.warnOfUnchosenExpiry(origin, expiry, sink);

@@ -120,10 +120,36 @@ class SortKeysTest {
     }
 
     @Test
+    void wholeNumbersThatAHandleWouldReadAsTextsGetAWarning() throws Exception {
+        String table = "p,s,v\na,1,x\na,2,x\n";
+
+        read(table).warns("trim would delete");
+        read("p,s,v\na,09,x\na,10,x\n").warns("--sort-key-type number");
+        read("{'p':'a','s':1,'v':'x'}").warns("--sort-key-type number");
+        for (String choice : List.of("--sort-key-type=number", "--sort-key-type=text", "--sort-key-digits=0")) {
+            assertThat(read(table, choice).warnings).as(choice).isEmpty();
+        }
+        assertThat(read("p,s,v\na,00000000000000000017,x\n").warnings).isEmpty();
+    }
+
+    @Test
+    void aPartitionKeyThatAHandleWouldEscapeGetsAWarning() throws Exception {
+        String table = "p,s,v\n50%,a,x\n";
+
+        read(table).gives("50%#a=x");
+        read(table).warns("a partition key contains %");
+        read("{'p':'50%','s':'a','v':'x'}").warns("a partition key contains %");
+        read(item("'S':'50%'", "'S':'a'")).warns("a partition key contains %");
+        assertThat(read(table, "--sort-key-type=text").warnings).isEmpty();
+        assertThat(read(table, "--hex-partition-key").warnings).isEmpty();
+    }
+
+    @Test
     void filesWithoutTypesGetAWarningIfNumbersDifferInLength() throws Exception {
         read("p,s,v\na,9,x\na,10,x\n").warns("--sort-key-digits");
         read("{'p':'a','s':9,'v':'x'}\n{'p':'a','s':10,'v':'x'}").warns("--sort-key-digits");
-        assertThat(read("p,s,v\na,09,x\na,10,x\n").warnings).isEmpty();
+        read("p,s,v\na,b,x\na,9,x\na,10,x\n").warns("numbers that sort as text");
+        assertThat(read("p,s,v\na,b,x\na,09,x\na,10,x\n").warnings).isEmpty();
         read("p,s,v\na,9.0,x\na,0010,x\n", "--sort-key-digits=2").gives("a#09=x", "a#10=x");
         read("p,s,v\na,1.000,x\n", "--sort-key-digits=4").fails(2, "digits alone");
     }

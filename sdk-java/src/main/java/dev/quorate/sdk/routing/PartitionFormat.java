@@ -16,9 +16,14 @@ public final class PartitionFormat {
 
     private PartitionFormat() {}
 
+    /** The character that begins an escape in a partition key, and is itself escaped there. */
+    public static char escape(byte separator) {
+        return separator == '%' ? '~' : '%';
+    }
+
     /** The escaped partition key and the separator. */
     public static ByteString prefix(ByteString name, byte separator) {
-        int escape = separator == '%' ? '~' : '%';
+        int escape = escape(separator);
         ByteString.Output prefix = ByteString.newOutput(name.size() + 1);
         for (byte each : name.toByteArray()) {
             if (each != separator && each != escape) {
