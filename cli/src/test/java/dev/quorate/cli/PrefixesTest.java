@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that take a prefix, in a bucket where one partition key begins with another. */
@@ -144,6 +145,61 @@ class PrefixesTest {
         assertThat(stopped.exitCode()).isEqualTo(5);
         assertThat(kvctl(after("continue with: kvctl ", stopped)).exitCode()).isZero();
         assertThat(kvctl("scan -b live --keys-only").out()).isEqualTo("t1/a\nt1/b\nt1/c\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t1/a, t1%2Fa/", "50%, 50%25/", "t, t/"})
+    void aPartitionIsEscapedAsByTheHandles(String name, String prefix) {
+        kvctl("bucket create live --separator /");
+        List.of("1", "2").forEach(sortKey -> node.store("orders", prefix + sortKey, "v"));
+        String keys = prefix + "1\n" + prefix + "2\n";
+        String option = " --partition " + name;
+
+        assertThat(kvctl("scan -b orders --keys-only" + option).out()).isEqualTo(keys);
+        assertThat(kvctl("export -b orders --format csv" + option).out().lines())
+                .containsExactly("key,value,expires", prefix + "1,v,", prefix + "2,v,");
+        Run first = kvctl("query -b orders --keys-only --limit 1" + option);
+        assertThat(first.out() + kvctl(after("continue with: kvctl ", first)).out())
+                .isEqualTo(keys);
+        assertThat(kvctl("bucket copy orders live --undelete" + option).exitCode())
+                .isZero();
+        assertThat(kvctl("scan -b live --keys-only").out()).isEqualTo(keys);
+        assertThat(kvctl("del -b orders --yes --end " + prefix + "2" + option).out())
+                .isEqualTo("1 key deleted\n");
+        assertThat(kvctl("del -b orders --yes" + option).out()).isEqualTo("1 key deleted\n");
+        assertThat(kvctl("scan -b orders --keys-only").out()).isEqualTo("t1/a\nt1/b\nt1/c\nt10/a\nt2/a\n");
+    }
+
+    @Test
+    void aWatchFindsTheEscapedPartition() {
+        kvctl("bucket create carts --separator /");
+        List.of("t1/a/1", "t1%2Fa/1").forEach(key -> node.store("carts", key, "v"));
+
+        assertThat(kvctl("watch -b carts --existing --until-complete --partition t1/a")
+                        .out())
+                .isEqualTo("put\tt1%2Fa/1\tv\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "del -b orders --yes --partition=, 2, --partition is empty",
+        "del -b orders --yes --partition t1 --prefix t2/, 2, exclude each other",
+        "del t2/a -b orders --partition t1, 2, exclude each other",
+        "del -b orders --yes --partition t1 --if-current, 2, applies to one KEY",
+        "del --yes --partition t1, 2, default has none",
+        "bucket copy orders default --partition=, 2, --partition is empty",
+        "export --all-buckets --partition t1, 2, exclude each other",
+        "scan --all-buckets --partition t1, 2, exclude each other",
+        "query t2/ -b orders --partition t1, 2, exclude each other",
+        "query -b orders, 2, Missing required parameter",
+        "query -b other --partition t1, 4, there is no bucket other"
+    })
+    void aPartitionThatIsUnclearIsRefused(String line, int exitCode, String message) {
+        Run run = kvctl(line);
+
+        assertThat(run.err()).contains(message);
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+        assertThat(kvctl("scan -b orders --keys-only").out()).hasLineCount(5);
     }
 
     @Test

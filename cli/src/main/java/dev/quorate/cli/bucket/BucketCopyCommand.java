@@ -21,6 +21,7 @@ import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.ShellWord;
@@ -59,7 +60,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kvctl bucket copy carts carts2",
             "  kvctl bucket copy carts-friday carts --undelete",
-            "  kvctl bucket copy messages-friday messages --undelete --prefix chat7/",
+            "  kvctl bucket copy messages-friday messages --undelete --partition chat7",
             "  kvctl bucket copy carts carts --to-endpoints w1:7400,w2:7400"
         })
 final class BucketCopyCommand extends KvctlCommand {
@@ -79,6 +80,9 @@ final class BucketCopyCommand extends KvctlCommand {
             paramLabel = "KEY",
             description = "Only keys that begin with this text. For one partition key, end it with the separator.")
     private @Nullable String prefix;
+
+    @Mixin
+    private PartitionOption partition;
 
     @Option(
             names = "--to-endpoints",
@@ -143,7 +147,7 @@ final class BucketCopyCommand extends KvctlCommand {
         // An unset variable of a script must not overwrite or undelete the whole bucket.
         CommandFailure.require(
                 prefix == null || !prefix.isEmpty(), "--prefix is empty; to copy all keys, leave it out");
-        ByteString beginning = prefix == null ? ByteString.EMPTY : RawText.bytes(prefix);
+        partition.refuseWith("--prefix", prefix != null);
         BucketChanges.checkName(from);
         BucketChanges.checkName(to);
         CommandFailure.require(
@@ -165,6 +169,7 @@ final class BucketCopyCommand extends KvctlCommand {
                         new ScanPosition(arguments, resume, terminal().err())) {
             TimedTopology targetCluster = topology(targetNodes);
             TimedTopology sourceCluster = topology(sourceNodes);
+            ByteString beginning = beginning(sourceCluster.topology());
             OtherValues policy = undelete ? OtherValues.FILL : overwrite ? OtherValues.OVERWRITE : OtherValues.KEEP;
             BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
             PageCopier copier = new PageCopier(
@@ -186,6 +191,13 @@ final class BucketCopyCommand extends KvctlCommand {
             }
         }
         return report(unconfirmed);
+    }
+
+    private ByteString beginning(Topology source) {
+        if (partition.isSet()) {
+            return partition.prefix(source, from);
+        }
+        return prefix == null ? ByteString.EMPTY : RawText.bytes(prefix);
     }
 
     private TimedTopology topology(List<Endpoint> nodes) {

@@ -3,6 +3,7 @@ package dev.quorate.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.Tally.Outcome;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
@@ -16,6 +17,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.NewFile;
+import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -74,6 +76,9 @@ public final class ExportCommand extends KvctlCommand {
     @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin with this text.")
     private String prefix = "";
 
+    @Mixin
+    private PartitionOption partition;
+
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
@@ -93,6 +98,8 @@ public final class ExportCommand extends KvctlCommand {
         CommandFailure.require(!(allBuckets && bucket != null), "--bucket and --all-buckets exclude each other");
         CommandFailure.require(format != Format.dynamodb, "an export has the format jsonl, csv or tsv");
         CommandFailure.require(!allBuckets || format() == Format.jsonl, "--all-buckets needs the format jsonl");
+        partition.refuseWith("--prefix", !prefix.isEmpty());
+        partition.refuseWith("--all-buckets", allBuckets);
         Pace pace = bulk.pace();
         if (file.equals("-")) {
             try {
@@ -135,7 +142,10 @@ public final class ExportCommand extends KvctlCommand {
     /** After a failure, compressed output lacks its end, so that no reader takes it for complete. */
     private void export(OutputStream target, Pace pace) throws IOException, InterruptedException {
         List<Endpoint> endpoints = Endpoint.of(options());
-        List<BulkBucket> buckets = buckets(endpoints);
+        Topology topology = topology(endpoints);
+        List<BulkBucket> buckets = buckets(topology);
+        ByteString beginning =
+                partition.isSet() ? partition.prefix(topology, buckets.get(0).name()) : RawText.bytes(prefix);
         OutputStream bytes = gzip || file.toLowerCase(Locale.ROOT).endsWith(".gz")
                 ? new GZIPOutputStream(target, BUFFER_BYTES)
                 : target;
@@ -145,7 +155,7 @@ public final class ExportCommand extends KvctlCommand {
                 new RotatingConnection(endpoints, options().timeout(), pace)) {
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
                 for (BulkBucket each : buckets) {
-                    each.scan(cluster, RawText.bytes(prefix), false, entry -> write(rows, each, entry));
+                    each.scan(cluster, beginning, false, entry -> write(rows, each, entry));
                 }
             });
         } catch (CommandFailure failure) {
@@ -163,21 +173,25 @@ public final class ExportCommand extends KvctlCommand {
         }
     }
 
-    private List<BulkBucket> buckets(List<Endpoint> endpoints) {
+    private Topology topology(List<Endpoint> endpoints) {
         try (ClusterConnection cluster =
                 new ClusterConnection(endpoints, options().timeout())) {
             Topology topology = cluster.topology();
             Levels.requireLifecycle(topology, "export");
-            List<String> names = allBuckets
-                    ? topology.getBucketsList().stream()
-                            .map(Topology.Bucket::getName)
-                            .toList()
-                    : List.of(bucket == null ? "default" : bucket);
-            WidePrefix.find(RawText.bytes(prefix), topology, names::contains).forEach(wide -> say(wide.warning()));
-            return names.stream()
-                    .map(name -> BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls"))
-                    .toList();
+            return topology;
         }
+    }
+
+    private List<BulkBucket> buckets(Topology topology) {
+        List<String> names = allBuckets
+                ? topology.getBucketsList().stream()
+                        .map(Topology.Bucket::getName)
+                        .toList()
+                : List.of(bucket == null ? "default" : bucket);
+        WidePrefix.find(RawText.bytes(prefix), topology, names::contains).forEach(wide -> say(wide.warning()));
+        return names.stream()
+                .map(name -> BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls"))
+                .toList();
     }
 
     private void write(ExportFormat rows, BulkBucket from, ScanResponse.Entry entry)

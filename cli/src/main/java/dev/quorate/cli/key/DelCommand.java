@@ -10,6 +10,7 @@ import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
@@ -32,13 +33,14 @@ import picocli.CommandLine.Parameters;
             "",
             "Succeeds also if the key does not exist.",
             "",
-            "With --prefix, it counts the keys and asks before it deletes them. Keys that are written meanwhile may stay. If it stops early, run it again.",
+            "With --prefix or --partition, it counts the keys and asks before it deletes them. Keys that are written meanwhile may stay. If it stops early, run it again.",
             "",
             "In a bucket with a separator, end the prefix with it to delete one partition key: chat7 also covers chat70/, and gets a warning.",
             "",
             "Examples:",
             "  kvctl del hello",
             "  kvctl del --prefix eu/ --bucket carts",
+            "  kvctl del --partition dev/private --bucket messages",
             "  kvctl del --prefix chat7/ --end chat7/0100 --bucket messages",
             "  kvctl del hello --if-current --context \"$(kvctl get hello --context-only)\""
         })
@@ -54,16 +56,20 @@ public final class DelCommand extends WriteCommand {
     @Option(names = "--prefix", paramLabel = "KEY", description = "Delete all keys that begin with these bytes.")
     private @Nullable String prefix;
 
+    @Mixin
+    private PartitionOption partition;
+
     @Option(
             names = "--start",
             paramLabel = "KEY",
-            description = "With a --prefix that contains the bucket's separator: the lowest key to delete.")
+            description =
+                    "With --partition, or a --prefix that contains the bucket's separator: the lowest whole key to delete.")
     private @Nullable String start;
 
     @Option(
             names = "--end",
             paramLabel = "KEY",
-            description = "With such a --prefix: the first key above the range, which stays.")
+            description = "With --partition or such a --prefix: the first whole key above the range, which stays.")
     private @Nullable String end;
 
     @Mixin
@@ -77,11 +83,19 @@ public final class DelCommand extends WriteCommand {
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
-        for (String option : prefix == null ? ONLY_WITH_PREFIX : ONLY_WITH_KEY) {
+        partition.refuseWith("--prefix", prefix != null);
+        partition.refuseWith("KEY", argument != null);
+        for (String option : deletesMany() ? ONLY_WITH_KEY : ONLY_WITH_PREFIX) {
             CommandFailure.require(
                     !spec().commandLine().getParseResult().hasMatchedOption(option),
-                    option + (prefix == null ? " needs --prefix" : " applies to one KEY, not to --prefix")
+                    option
+                            + (deletesMany()
+                                    ? " applies to one KEY, not to --prefix or --partition"
+                                    : " needs --prefix or --partition")
                             + "; nothing was deleted");
+        }
+        if (partition.isSet()) {
+            return deleteAll(prefixOfPartition());
         }
         if (prefix != null) {
             return deleteAll(key(prefix));
@@ -95,7 +109,17 @@ public final class DelCommand extends WriteCommand {
 
     @Override
     protected String fitted(String nextStep) {
-        return prefix == null ? super.fitted(nextStep) : Advice.forOptions(nextStep, option -> false);
+        return deletesMany() ? Advice.forOptions(nextStep, option -> false) : super.fitted(nextStep);
+    }
+
+    private boolean deletesMany() {
+        return prefix != null || partition.isSet();
+    }
+
+    private Key prefixOfPartition() {
+        try (ClusterConnection cluster = connect()) {
+            return new Key(partition.prefix(cluster.topology(), bucket()));
+        }
     }
 
     private ExitCode deleteAll(Key beginning) throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -34,17 +36,23 @@ import picocli.CommandLine.ParseResult;
             "Examples:",
             "  kvctl query chat7/ --reverse --limit 20 --bucket messages",
             "  kvctl query chat7/ --start chat7/0100 --end chat7/0200 -b messages",
+            "  kvctl query --partition dev/private --bucket messages",
             "  kvctl query sensor3/2031-05 --keys-only --bucket readings"
         })
 public final class QueryCommand extends ListingCommand {
 
-    private static final List<String> OPTIONS_WITH_KEYS = List.of("--start", "--end", "--after", "--key-as");
+    private static final List<String> OPTIONS_WITH_KEYS =
+            List.of("--partition", "--start", "--end", "--after", "--key-as");
 
     @Parameters(
             index = "0",
+            arity = "0..1",
             paramLabel = "PREFIX",
             description = "The partition key with the separator, and optionally the beginning of the sort key.")
-    private String prefix;
+    private @Nullable String prefix;
+
+    @Mixin
+    private PartitionOption partition;
 
     @Option(names = "--start", paramLabel = "KEY", description = "The lowest key, which is included.")
     private @Nullable String start;
@@ -66,17 +74,27 @@ public final class QueryCommand extends ListingCommand {
 
     @Override
     protected ExitCode run() {
+        partition.refuseWith("PREFIX", prefix != null);
+        if (prefix == null && !partition.isSet()) {
+            throw new MissingParameterException(
+                    spec().commandLine(), spec().positionalParameters().get(0), "Missing required parameter: 'PREFIX'");
+        }
         checkLimit();
-        QueryRequest first = QueryRequest.newBuilder()
+        QueryRequest.Builder request = QueryRequest.newBuilder()
                 .setBucket(bucket())
-                .setPrefix(key(prefix).bytes())
+                .setPrefix(prefix == null ? ByteString.EMPTY : key(prefix).bytes())
                 .setStart(bound("--start", start))
                 .setEnd(bound("--end", end))
                 .setAfter(bound("--after", after))
                 .setReverse(reverse)
                 .setKeysOnly(keysOnly())
-                .setOptions(quorum.options())
-                .build();
+                .setOptions(quorum.options());
+        if (partition.isSet()) {
+            try (ClusterConnection cluster = connect()) {
+                request.setPrefix(partition.prefix(cluster.topology(), bucket()));
+            }
+        }
+        QueryRequest first = request.build();
         try (ClusterConnection cluster = connect();
                 ScanPosition position = new ScanPosition(
                         first.getAfter(),

@@ -6,6 +6,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class ScanCommand extends ListingCommand {
                     "Only keys that begin with these bytes. Nodes still read the whole bucket, unless the prefix contains its separator.")
     private @Nullable String prefix;
 
+    @Mixin
+    private PartitionOption partition;
+
     @Option(names = "--hash", paramLabel = "HEX", description = "Only the key with this hash, by which logs name it.")
     private @Nullable String hash;
 
@@ -58,6 +62,8 @@ public final class ScanCommand extends ListingCommand {
         ParseResult given = spec().commandLine().getParseResult();
         CommandFailure.require(
                 !(allBuckets && given.hasMatchedOption("--bucket")), "--bucket and --all-buckets exclude each other");
+        partition.refuseWith("--prefix", prefix != null);
+        partition.refuseWith("--all-buckets", allBuckets);
         checkLimit();
         ScanRequest.Builder request = ScanRequest.newBuilder()
                 .setBucket(allBuckets ? "" : bucket())
@@ -76,6 +82,9 @@ public final class ScanCommand extends ListingCommand {
                 ScanPosition position =
                         new ScanPosition(arguments, resume, terminal().err())) {
             Levels.requireLifecycle(cluster.topology(), "scan");
+            if (partition.isSet()) {
+                request.setPrefix(partition.prefix(cluster.topology(), bucket()));
+            }
             list(
                     (token, mostKeys) -> {
                         ScanRequest next = request.setPageToken(token)

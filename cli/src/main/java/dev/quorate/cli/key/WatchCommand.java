@@ -13,6 +13,7 @@ import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Key;
+import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.cli.terminal.ValueText;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
@@ -32,6 +33,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -68,6 +70,9 @@ public final class WatchCommand extends KeyCommand {
 
     @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin with these bytes.")
     private @Nullable String prefix;
+
+    @Mixin
+    private PartitionOption partition;
 
     @Option(names = "--existing", description = "Print the present keys first, unless the watch continues at a cursor.")
     private boolean existing;
@@ -110,17 +115,21 @@ public final class WatchCommand extends KeyCommand {
                     "unexpected argument '" + command.get(0) + "'",
                     "name a bucket with --bucket, and write -- before a command");
         }
-        ChangesRequest filters = filters();
+        partition.refuseWith("--prefix", prefix != null);
+        ChangesRequest.Builder filters = filters();
         Pace pace = Pace.retrying(retries);
         try (ClusterConnection cluster = connect()) {
             Levels.requireRunsAndChanges(cluster.topology(), "watch");
+            if (partition.isSet()) {
+                filters.setPrefix(partition.prefix(cluster.topology(), bucket()));
+            }
         }
         try (CursorFile file = cursorFile == null
                         ? null
                         : CursorFile.open(terminal().workingDirectory().resolve(cursorFile));
                 RotatingConnection cluster =
                         new RotatingConnection(Endpoint.of(options()), options().timeout(), pace)) {
-            follow(cluster, filters, file);
+            follow(cluster, filters.build(), file);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
@@ -131,7 +140,7 @@ public final class WatchCommand extends KeyCommand {
         return ExitCode.OK;
     }
 
-    private ChangesRequest filters() {
+    private ChangesRequest.Builder filters() {
         ChangesRequest.Builder filters = ChangesRequest.newBuilder().setBucket(bucket());
         if (prefix != null) {
             filters.setPrefix(key(prefix).bytes());
@@ -147,7 +156,7 @@ public final class WatchCommand extends KeyCommand {
             filters.setFirstHash(hash(index.shiftLeft(HASH_BITS).divide(count)))
                     .setLastHash(hash(end.subtract(BigInteger.ONE)));
         }
-        return filters.build();
+        return filters;
     }
 
     private static ByteString hash(BigInteger number) {
