@@ -63,6 +63,14 @@ class PartitionTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "unknown option 'end'", self.room.clear, end=5)
         self.assertEqual(self.node.queries, [])
 
+    def test_an_unknown_option_is_answered_with_the_arguments_of_the_call(self) -> None:
+        self.assertRaisesRegex(TypeError, "'after'; count takes prefix, start, end, consistency, r and timeout$", self.room.count, after=1)
+        self.assertRaisesRegex(TypeError, "'size'; page takes cursor, .*limit", self.room.page, size=1)
+        self.assertRaisesRegex(TypeError, "'until'; query takes prefix, start, end", lambda: list(self.room.query(until=1)))
+
+    def test_a_value_that_is_no_text_is_answered_with_the_codec_for_it(self) -> None:
+        self.assertRaisesRegex(quorate.QuorateError, r"takes a str, not dict.*quorate\.JSON", self.room.put, 1, {"text": "hello"})
+
     def test_a_name_must_be_whole_text(self) -> None:
         bucket = self.client.bucket("default")
         self.assertRaisesRegex(ValueError, "surrogate at index 0", bucket.partition, "\udcc3\udca9")

@@ -35,6 +35,13 @@ class ResultsTest(unittest.TestCase):
         self.assertRegex(repr(broken), "views.*CODEC_FAILED")
         self.assertRaisesRegex(quorate.QuorateError, "no decimal number", broken.to_dict)
 
+    def test_a_failed_codec_is_named_and_the_key_is_not(self) -> None:
+        broken = Versioned(quorate.json_codec(quorate.latest), "secret", [pb.Sibling(value=b"hello")], b"", partial=False)
+        with self.assertRaisesRegex(quorate.QuorateError, "the codec JSON cannot read.*attribute 'key'") as raised:
+            broken.to_dict()
+        self.assertEqual(raised.exception.key, "secret")
+        self.assertNotIn("secret", str(raised.exception))
+
     def test_integers_are_decimal_digits_of_64_bits(self) -> None:
         self.assertEqual((quorate.INTEGER.encode(-(2**63)), quorate.INTEGER.decode(b"-17")), (b"-9223372036854775808", -17))
         self.assertRaises(ValueError, quorate.INTEGER.encode, 2**63)

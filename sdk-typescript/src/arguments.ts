@@ -57,7 +57,8 @@ export function count(name: string, value: unknown): number | undefined {
   if (value === undefined || value === null) return undefined;
   const number = typeof value === 'boolean' ? NaN : Number(value);
   if (Number.isInteger(number) && number >= 1 && number < 2 ** 31) return number;
-  throw new RangeError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${number}`);
+  const given = typeof value === 'number' || !Number.isNaN(number) ? number : `of type ${kindOf(value)}`;
+  throw new RangeError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${given}`);
 }
 
 export function int64(name: string, value: unknown): bigint {

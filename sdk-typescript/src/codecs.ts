@@ -48,6 +48,9 @@ const utf8KeepingBom = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }
  */
 export const text: Codec<string> = {
   encode(value) {
+    if (typeof value !== 'string') {
+      throw new TypeError('the codec text takes a string; for other values, give the bucket a codec such as json()');
+    }
     if (!isWellFormed(value)) throw new TypeError('a text must be a string of whole characters');
     return Buffer.from(value);
   },
@@ -55,6 +58,7 @@ export const text: Codec<string> = {
 };
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
+const decodeJson = (stored: Uint8Array): unknown => JSON.parse(utf8.decode(stored));
 
 /**
  * Stores values as JSON. A value that JSON would lose, such as NaN, a Map or a Set, fails with CODEC_FAILED.
@@ -65,7 +69,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 export function json<T>(resolve?: (oldestFirst: T[]) => T): Codec<T> {
   return {
     encode: (value) => Buffer.from(toJson(value)),
-    decode: (stored) => JSON.parse(utf8.decode(stored)) as T,
+    decode: decodeJson as Codec<T>['decode'],
     resolve,
   };
 }

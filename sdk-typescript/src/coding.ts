@@ -1,5 +1,5 @@
 // Applies a codec to the values of a key. Whatever the codec throws becomes CODEC_FAILED.
-import { type AnyCodec, type Codec, isMerged } from './codecs.js';
+import { type AnyCodec, type Codec, integer, isMerged, json, text } from './codecs.js';
 import { Deletion } from './deletion.js';
 import { invalidRequest, QuorateError } from './errors.js';
 import type { Sibling as WireSibling } from './generated/quorate/kv/v1/types.js';
@@ -30,14 +30,14 @@ export function decodeValue<T>(codec: AnyCodec<T>, key: string, stored: Uint8Arr
 /** Returns the one value that the siblings stand for, or undefined if there is none. */
 export function resolveValue<T>(codec: AnyCodec<T>, key: string, stored: readonly Uint8Array[]): T | undefined {
   if (stored.length === 0) return undefined;
-  if (isMerged(codec)) return guarded(key, () => codec.view(liveEntries(mergeSiblings(codec.kind, stored))));
-  if (stored.length === 1) return guarded(key, () => codec.decode(stored[0]!));
+  if (isMerged(codec)) return reading(codec, key, 1, () => codec.view(liveEntries(mergeSiblings(codec.kind, stored))));
+  if (stored.length === 1) return reading(codec, key, 1, () => codec.decode(stored[0]!));
   if (!codec.resolve) {
     const advice =
       'give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members';
     throw new QuorateError('CONFLICT', `the key has ${stored.length} concurrent values; ${advice}`, key);
   }
-  return guarded(key, () => {
+  return reading(codec, key, stored.length, () => {
     const siblings = stored.map((bytes) => codec.decode(bytes));
     const mayBeUndefined = siblings.some((sibling) => sibling === undefined);
     const value = codec.resolve?.(siblings);
@@ -94,10 +94,23 @@ export function encodeReplacement<T>(
   });
 }
 
+/** The key stays out of the message, since it may be a secret such as a session id. */
+function reading<T>(codec: AnyCodec<T>, key: string, siblings: number, work: () => T | undefined): T | undefined {
+  try {
+    return work();
+  } catch (cause) {
+    const known = Object.entries({ text, json: json(), integer });
+    const name = known.find(([, each]) => !isMerged(codec) && each.decode === codec.decode)?.[0] ?? 'of the bucket';
+    const what = siblings === 1 ? 'cannot read the stored value' : `or its resolver has failed on ${siblings} siblings`;
+    const message = `the codec ${name} ${what}: ${String(cause)}; the key is in this error's property "key"`;
+    throw new QuorateError('CODEC_FAILED', message, key, cause);
+  }
+}
+
 function guarded<T>(key: string, work: () => T): T {
   try {
     return work();
   } catch (cause) {
-    throw new QuorateError('CODEC_FAILED', `the codec or resolver has failed: ${String(cause)}`, key, cause);
+    throw new QuorateError('CODEC_FAILED', `the codec has failed: ${String(cause)}`, key, cause);
   }
 }

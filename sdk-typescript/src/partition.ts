@@ -188,7 +188,12 @@ export class Partition<T, S extends SortKey = SortKey> {
     return deleteRange(this.host.store, this.host.newScope, keys.prefix, { ...checked, end: keys.key(end) }, chosen);
   }
 
-  /** Finds the `keep` highest keys, deletes all below them, and returns how many. `keep` is at least 1. */
+  /**
+   * Finds the `keep` highest keys, deletes all below them, and returns how many. `keep` is at least 1.
+   *
+   * @example
+   * await room.trim(100);
+   */
   async trim(keep: number, options: Options = {}): Promise<number> {
     const limit = keep === 0 ? undefined : count('keep', keep);
     if (limit === undefined) {

@@ -43,6 +43,7 @@ void test('what would widen a delete is refused', async (context) => {
   }
   await assert.rejects(room.trim(newest[0]!), /keep must be at least 1/);
   await assert.rejects(room.trim(-1), /keep must be an integer from 1/);
+  await assert.rejects(room.trim({ keep: 100 } as never), /keep must be an integer from 1.*not of type Object/);
   await assert.rejects(room.clear({ end: 5 } as object), /unknown option "end"/);
   await assert.rejects(room.count({ limit: 5 } as object), /unknown option "limit"/);
   assert.deepEqual(node.queries, []);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { integer, QuorateError, type Report, Versioned } from '../src/index.js';
+import { integer, json, QuorateError, type Report, text, Versioned } from '../src/index.js';
 
 void test('a test can make results', () => {
   const expiresAt = new Date('2030-01-01T00:00:00.250Z');
@@ -56,6 +56,13 @@ void test('an entry that cannot be decoded can still be printed', () => {
   assert.match(inspect(broken), /views.*CODEC_FAILED/s);
   assert.match(JSON.stringify(broken), /"context".*"error".*no decimal number/);
   assert.throws(() => JSON.stringify(Object.assign(broken, { sortKey: 1 })), /no decimal number/);
+});
+
+void test('a failed codec is named, and the key is not', () => {
+  const broken = new Versioned(json(), 'secret', [{ value: Buffer.from('hi'), versionId: '' }], Buffer.of(), false);
+  const message = /^the codec json cannot read(?!.*secret).*property "key"/;
+  assert.throws(() => broken.value, { reason: 'CODEC_FAILED', key: 'secret', message });
+  assert.throws(() => text.encode({} as never), /takes a string.*json\(\)/);
 });
 
 void test('integers are decimal digits, and are never rounded', () => {

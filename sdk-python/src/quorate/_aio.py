@@ -24,6 +24,7 @@ from ._options import (
     check_count,
     check_flag,
     check_holder,
+    check_listing_names,
     check_seconds,
     checked_options,
     checked_settings,
@@ -380,6 +381,9 @@ class AsyncBucket(Generic[T]):
         return target
 
 
+_QUERY_ARGUMENTS = ("prefix", "start", "end", "after", "reverse", "limit", "keys_only", "page_size")
+
+
 class AsyncPartition(Generic[T]):
     """The keys of one partition key. `Partition` describes each method in full."""
 
@@ -453,6 +457,7 @@ class AsyncPartition(Generic[T]):
         wanted = SortKeyRange(prefix, start, end, after)
 
         async def begin() -> tuple[PartitionKeys, AsyncQuery[T]]:
+            check_listing_names("query", options, *_QUERY_ARGUMENTS)
             keys = await self._find_keys(options)
             return keys, self._bucket.query(
                 **wanted.within(keys), reverse=reverse, limit=limit, keys_only=keys_only, page_size=page_size, **options
@@ -475,6 +480,7 @@ class AsyncPartition(Generic[T]):
         **options: Unpack[Options],
     ) -> PartitionPage[T]:
         """Returns up to `limit` entries, and the cursor for the next ones."""
+        check_listing_names("page", options, "cursor", *_QUERY_ARGUMENTS)
         check_count("limit", limit)
         if limit > MAX_PAGE_SIZE:
             raise QuorateError("REQUEST_INVALID", f"the limit of a page is 1 to {MAX_PAGE_SIZE}, not {limit}; use query for more")
@@ -491,6 +497,7 @@ class AsyncPartition(Generic[T]):
 
     async def count(self, *, prefix: str = "", start: SortKey | None = None, end: SortKey | None = None, **options: Unpack[Options]) -> int:
         """Counts the keys by listing them."""
+        check_listing_names("count", options, "prefix", "start", "end")
         count = 0
         async for _ in self.query(prefix=prefix, start=start, end=end, keys_only=True, **checked_options(options)):
             count += 1

@@ -53,12 +53,19 @@ def latest(oldest_first: list[T]) -> T:
 
 def text_codec(resolve: Callable[[list[str]], str] | None = None) -> Codec[str]:
     """Returns a codec that stores strings as UTF-8: `client.bucket("notes", text_codec(latest))`."""
-    return Codec(str.encode, bytes.decode, resolve)
+    return Codec(_encode_text, bytes.decode, resolve)
 
 
 def json_codec(resolve: Callable[[list[Any]], Any] | None = None) -> Codec[Any]:
     """Returns a codec that stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
     return Codec(_to_json, json.loads, resolve)
+
+
+def _encode_text(text: object) -> bytes:
+    if not isinstance(text, str):
+        advice = "for other values, give the bucket a codec, as in client.bucket(name, quorate.JSON)"
+        raise TypeError(f"the codec TEXT takes a str, not {type(text).__name__}; {advice}")
+    return str.encode(text)
 
 
 def _refuse_equal_names(pairs: list[tuple[str, object]]) -> None:
@@ -139,7 +146,7 @@ def encode(codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence
         entries = merged.join(codec.kind, replaced)
         return merged.encode(codec.kind, entries, codec.entries(value, merged.live(entries), writer))
     except Exception as cause:
-        raise _codec_failed(key, cause) from cause
+        raise QuorateError("CODEC_FAILED", f"the codec has failed: {cause!r}", key_text(key)) from cause
 
 
 def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *, is_set: bool = False) -> T:
@@ -152,7 +159,7 @@ def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *
         if codec.resolve:
             return _resolve(codec.resolve, [codec.decode(sibling) for sibling in siblings])
     except Exception as cause:
-        raise _codec_failed(key, cause) from cause
+        raise _unreadable(codec, key, len(siblings), cause) from cause
     if is_set:
         raise QuorateError("CONFLICT", f"the key holds a set of {len(siblings)} items, and not one value; use members", key_text(key))
     advice = "give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members"
@@ -167,5 +174,9 @@ def _resolve(resolver: Callable[[list[T]], T], siblings: list[T]) -> T:
     return value
 
 
-def _codec_failed(key: bytes, cause: Exception) -> QuorateError:
-    return QuorateError("CODEC_FAILED", f"the codec or resolver has failed: {cause!r}", key_text(key))
+def _unreadable(codec: Codec[T] | Merged[T], key: bytes, siblings: int, cause: Exception) -> QuorateError:
+    """The key stays out of the message, since it may be a secret such as a session id."""
+    known: dict[str, Codec[Any]] = {"TEXT": TEXT, "JSON": JSON, "INTEGER": INTEGER}
+    name = next((name for name, each in known.items() if each.decode is codec.decode), "of the bucket")
+    what = "cannot read the stored value" if siblings == 1 else f"or its resolver has failed on {siblings} siblings"
+    return QuorateError("CODEC_FAILED", f"the codec {name} {what}: {cause!r}; the key is in this error's attribute 'key'", key_text(key))

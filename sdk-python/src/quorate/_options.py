@@ -113,6 +113,12 @@ def checked_options(given: Options) -> Options:
     return cast(Options, options)
 
 
+def check_listing_names(call: str, given: Options, *own: str) -> None:
+    """Refuses an unknown name with the arguments that a listing can use, which are its own and the options of a strict read."""
+    if unknown := sorted(_without_none(given).keys() - Options.__optional_keys__):
+        raise TypeError(f"unknown option {unknown[0]!r}; {call} takes {', '.join(own)}, consistency, r and timeout")
+
+
 def warn_of_write_options(options: Options) -> None:
     """Warns that a read ignores some options. That is no error, because a program may pass the same options to all its calls."""
     if unused := [name for name in _WRITE_OPTIONS if options.get(name)]:

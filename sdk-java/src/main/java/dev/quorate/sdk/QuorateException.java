@@ -173,7 +173,11 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         if (failure instanceof QuorateException known) {
             return known;
         }
-        return local(Reason.CODEC_FAILED, "cannot " + step + " the value: " + failure, failure);
+        // The key stays out of the message, since it may be a secret such as a session id.
+        String advice = step.equals("decode")
+                ? "; check that the bucket's codec fits the value under the key of the call, or under the entry's key()"
+                : "";
+        return local(Reason.CODEC_FAILED, "cannot " + step + " the value: " + failure + advice, failure);
     }
 
     private static String message(String summary, boolean outcomeUnknown, List<Attempt> attempts) {

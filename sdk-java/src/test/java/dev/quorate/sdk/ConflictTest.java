@@ -69,6 +69,8 @@ class ConflictTest {
         client.bucket("default").put("binary", new byte[] {(byte) 0xC3, 0x28});
         Versioned<String> answer = client.bucket("default", Codec.utf8()).get("binary");
         assertThatThrownBy(answer::value)
+                .hasMessageContaining("the entry's key()")
+                .hasMessageNotContaining("binary")
                 .isInstanceOfSatisfying(
                         QuorateException.class,
                         failure -> assertThat(failure.reason()).isEqualTo(Reason.CODEC_FAILED));
