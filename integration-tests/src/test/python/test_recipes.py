@@ -118,6 +118,17 @@ class RecipesTest(unittest.TestCase):
         recipes.forget_old_messages("team", keep=3)
         self.assertEqual([entry["value"] for entry in recipes.history("team").to_dict()["entries"]], ["later", "later", "6"])
 
+    def test_numbered_messages_continue_above_imported_ones(self) -> None:
+        room = recipes.rooms.partition("dev/private")
+        room.put(9, "imported")
+        room.put(10, "imported")
+        recipes.continue_after_import("dev/private")
+        self.assertEqual(sorted(at_once(3, lambda _: recipes.say("dev/private", "new", ["bob"]))), [11, 12, 13])
+        self.assertEqual([entry.value for entry in room.query()], ["imported"] * 2 + ["new"] * 3)
+        self.assertEqual(recipes.unread_in("dev/private", "bob"), 3)
+        recipes.mark_read("dev/private", "bob")
+        self.assertEqual(recipes.unread_in("dev/private", "bob"), 0)
+
     def test_a_series_is_read_across_days_and_expires(self) -> None:
         midnight = datetime(2031, 5, 2, tzinfo=UTC)
         hours = [midnight + timedelta(hours=hour) for hour in range(-2, 3)]
