@@ -29,7 +29,7 @@ type Config struct {
 	// Seeds lists some nodes as host:port. The client learns the other nodes from them.
 	Seeds []string
 
-	// TLS encrypts the connections. Its RootCAs must hold the cluster's authority. [LoadTLS] builds
+	// TLS encrypts the connections. Its RootCAs must hold the cluster's CA. [LoadTLS] builds
 	// it from files, also with a client certificate.
 	TLS *tls.Config
 
@@ -62,7 +62,7 @@ type Client struct {
 		Retries atomic.Int64
 		// RetriesRefused counts the calls that failed because the retry budget was used up.
 		RetriesRefused atomic.Int64
-		// QueueFull counts the attempts that found too many others waiting for their node.
+		// QueueFull counts the attempts that found too many others waiting for their node, or for a bucket's separator.
 		QueueFull atomic.Int64
 		// ContextsForgotten counts the contexts of earlier writes that made room for newer ones.
 		ContextsForgotten atomic.Int64
@@ -83,6 +83,8 @@ type Client struct {
 	budget     retryBudget
 	lanes      lanes
 	contexts   contextCache
+	// searches has an element for each call that waits for a bucket's separator.
+	searches chan struct{}
 
 	spareAttempts sync.Pool
 }
@@ -94,7 +96,7 @@ func New(config Config) *Client {
 	config.Writer = cmp.Or(config.Writer, rand.Text()[:randomWriterLength])
 	config.Seeds = splitSeeds(config.Seeds)
 
-	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts}
+	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts, searches: make(chan struct{}, maxQueued)}
 	c.leaseClock = c.moment
 	c.created, c.dialOptions = time.Now(), dialOptions(config.TLS)
 	c.spareAttempts.New = func() any { return &attempt{done: make(chan struct{}, 1)} }

@@ -179,7 +179,7 @@ func (p Partition[T]) keys(ctx context.Context) (partitionKeys, error) {
 	client, name := p.bucket.client, p.bucket.name
 	// The client may have no ring yet, or the bucket was created since.
 	if known := client.ring.Load(); !known.hasSeparator(name) {
-		if err := client.fetchRing(ctx, known, nil); err != nil {
+		if err := client.awaitSeparator(ctx, known, p.name); err != nil {
 			return partitionKeys{}, err
 		}
 	}

@@ -90,6 +90,32 @@ func TestTrimDeletesNothingFromAShortPartition(t *testing.T) {
 	expectRequests(t, deletes)
 }
 
+func TestOnlySoManyCallsWaitForTheSeparator(t *testing.T) {
+	ringArrives := make(chan struct{})
+	bucket := fakeNode{describe: func(topology *kvpb.Topology) {
+		<-ringArrives
+		withSeparator(topology)
+	}}.start(t, Config{})
+	outcomes := make(chan error)
+	for range maxQueued + 1 {
+		go func() {
+			_, err := bucket.Partition("a").Key(t.Context(), NumberKey(1))
+			outcomes <- err
+		}()
+	}
+	expectRefusal(t, <-outcomes, ReasonOverloaded)
+	close(ringArrives)
+	for range maxQueued {
+		noError(t, <-outcomes)
+	}
+
+	_, err := NewBucket(bucket.client, "other", Text(nil)).Partition("a").Key(t.Context(), NumberKey(1))
+	expectRefusal(t, err, ReasonBucketNotFound)
+	if refused := bucket.client.Counters.QueueFull.Load(); refused != 1 {
+		t.Errorf("got %d refused calls, want 1", refused)
+	}
+}
+
 func TestAnEntryCanBePrintedAndReturnedAsJSON(t *testing.T) {
 	one := NewVersioned("a/7", State[string]{Siblings: []string{""}, Version: 1 << 60, ExpiresAt: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)})
 	listed := &PartitionEntry[string]{one, NumberKey(7)}

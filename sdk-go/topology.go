@@ -28,6 +28,20 @@ func (c *Client) refreshRing(from *node) {
 	}()
 }
 
+// awaitSeparator fetches the ring for a call of a partition key, unless too many such calls wait for it.
+func (c *Client) awaitSeparator(ctx context.Context, outdated *ring, partitionKey string) error {
+	select {
+	case c.searches <- struct{}{}:
+		defer func() { <-c.searches }()
+		return c.fetchRing(ctx, outdated, nil)
+	default:
+		c.Counters.QueueFull.Add(1)
+		err := newError(ReasonOverloaded, "%d calls of this client wait for the list of buckets; make fewer at once", maxQueued)
+		err.Key = partitionKey
+		return err
+	}
+}
+
 // fetchRing replaces the outdated ring, unless another goroutine has already done so. If outdated is
 // nil, it fetches the ring in any case.
 func (c *Client) fetchRing(ctx context.Context, outdated *ring, from *node) error {

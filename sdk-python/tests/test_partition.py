@@ -125,3 +125,13 @@ class PartitionTest(unittest.TestCase):
                 return await bucket.partition("a").get(1)
 
         self.assertEqual(asyncio.run(write()), "last")
+
+    def test_only_so_many_calls_wait_for_the_separator_and_their_places_become_free_again(self) -> None:
+        async def crowd() -> tuple[list[str], int]:
+            async with quorate.AsyncClient(self.node.address, timeout=PATIENCE_SECONDS) as client:
+                room, elsewhere = client.bucket("default").partition("a"), client.bucket("missing").partition("b")
+                outcomes = await asyncio.gather(*(room.key(1) for _ in range(4096)), elsewhere.key(1), return_exceptions=True)
+                outcomes += await asyncio.gather(elsewhere.key(1), return_exceptions=True)
+                return [error.reason for error in outcomes if isinstance(error, quorate.QuorateError)], client.counters["queue_full"]
+
+        self.assertEqual(asyncio.run(crowd()), (["OVERLOADED", "BUCKET_NOT_FOUND"], 1))

@@ -4,7 +4,7 @@ export interface Counters {
   retries: number;
   /** The retries that were not made because the retry budget was used up. */
   retriesRefused: number;
-  /** The attempts that failed because too many were already waiting for their node. */
+  /** The attempts that failed because too many were already waiting for their node, or for a bucket's separator. */
   queueFull: number;
   /** The contexts of earlier writes that were dropped to make room. */
   contextsForgotten: number;

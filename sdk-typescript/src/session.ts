@@ -3,6 +3,7 @@ import { RetryBudget } from './budget.js';
 import { Call, type CallHost } from './call.js';
 import { ContextCache } from './contexts.js';
 import type { Counters } from './counters.js';
+import { QuorateError } from './errors.js';
 import { Topology } from './generated/quorate/kv/v1/topology_service.js';
 import { Lanes } from './lanes.js';
 import { EMPTY } from './protocol.js';
@@ -10,7 +11,7 @@ import { Ring } from './ring.js';
 import type { Scope } from './scope.js';
 import type { Settings } from './settings.js';
 import { Credentials } from './transport/credentials.js';
-import { Node, type NodeHost } from './transport/node.js';
+import { MAX_QUEUED, Node, type NodeHost } from './transport/node.js';
 import { Ticker } from './transport/ticker.js';
 
 const DEFAULT_TIMEOUT_MILLIS = 5000;
@@ -30,6 +31,8 @@ export class Session implements CallHost, NodeHost {
   ring: Ring;
   closed = false;
   private readonly searches = new Lanes();
+  /** The calls that wait for a separator, in all buckets. */
+  private searching = 0;
   private refreshing = false;
 
   constructor(
@@ -76,9 +79,19 @@ export class Session implements CallHost, NodeHost {
     const isMissing = !known.hasSeparator(scope.bucket);
     const lane = { ...scope, keyBytes: EMPTY };
     if (!isMissing && !this.searches.isBusy(lane)) return;
-    await this.searches.run(lane, async () => {
-      if (isMissing && this.ring === known) await this.discover(scope);
-    });
+    if (this.searching === MAX_QUEUED) {
+      this.counters.queueFull++;
+      const message = `${MAX_QUEUED} calls of this client wait for the list of buckets; make fewer at once`;
+      throw new QuorateError('OVERLOADED', message, scope.key);
+    }
+    this.searching++;
+    try {
+      await this.searches.run(lane, async () => {
+        if (isMissing && this.ring === known) await this.discover(scope);
+      });
+    } finally {
+      this.searching--;
+    }
   }
 
   /** Fetches the topology in the background. The rate is limited, because it changes constantly while slots move. */

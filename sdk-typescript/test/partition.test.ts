@@ -110,3 +110,18 @@ void test('a sort key that is not UTF-8 cannot address another key', async (cont
   await assert.rejects(room.deleteBefore(sortKeys[1]!), /whole characters/);
   assert.deepEqual(writes, []);
 });
+
+void test('only so many calls wait for the separator, and their places become free again', async (context) => {
+  const { client, bucket } = await partitioned(context);
+  const waiting = Promise.all(Array.from({ length: 4096 }, () => bucket.partition('a').key(1)));
+  const elsewhere = client.bucket('other', bytes).partition('b');
+  await assert.rejects(elsewhere.key(1), {
+    reason: 'OVERLOADED',
+    retryable: true,
+    message: /4096 calls of this client/,
+  });
+  await waiting;
+
+  await assert.rejects(elsewhere.key(1), { reason: 'BUCKET_NOT_FOUND' });
+  assert.equal(client.counters.queueFull, 1);
+});

@@ -2,11 +2,12 @@
 
 import asyncio
 import time
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 
 from ._call import Target
+from ._node import MAX_QUEUED
 
 
 @dataclass
@@ -24,13 +25,19 @@ class _Line:
 class Searches:
     """Belongs to one event loop. Unlike a lane, it lets all that are done go at once, so that a busy client's line empties."""
 
-    def __init__(self) -> None:
+    def __init__(self, counters: Counter[str]) -> None:
+        self._counters = counters
+        self._callers = 0  # Of all lines.
         self._lines: dict[str, _Line] = {}
 
     async def run(self, target: Target, fetch: Callable[[float], Awaitable[None]] | None) -> None:
         """Calls `fetch` with the deadline, if there is one to call, and returns after the earlier calls for the bucket."""
         if fetch is None and target.bucket not in self._lines:
             return
+        if self._callers >= MAX_QUEUED:
+            self._counters["queue_full"] += 1
+            raise target.error("OVERLOADED", f"{MAX_QUEUED} calls of this client wait for the list of buckets; make fewer at once")
+        self._callers += 1
         line = self._lines.setdefault(target.bucket, _Line())
         search = _Search()
         line.held_back.append(search)
@@ -51,6 +58,7 @@ class Searches:
             except TimeoutError:
                 raise target.error("DEADLINE", "an earlier call still waits for the ring; nothing was sent") from None
         finally:
+            self._callers -= 1
             line.callers -= 1
             if not line.callers:
                 del self._lines[target.bucket]

@@ -33,7 +33,7 @@ class Session:
     def __init__(self, state: ProcessState) -> None:
         self.state = state
         self.tasks = Tasks()
-        self.searches = Searches()
+        self.searches = Searches(state.client.counters)
         self._router = Router(state, self.tasks, self._refresh_ring)
         self._fetches = Lanes()
         self._refreshing = False

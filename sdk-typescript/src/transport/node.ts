@@ -12,7 +12,7 @@ import { Pipeline, type PipelineOwner } from './pipeline.js';
 import { grpcError } from './status.js';
 import { TICK_MILLIS, type Ticker, type Ticking } from './ticker.js';
 
-const MAX_QUEUED = 4096;
+export const MAX_QUEUED = 4096;
 const MAX_BATCH_OPERATIONS = 1024;
 const FULL_BATCH_BYTES = 1 << 20;
 /** A connection that no call has asked for is opened at most once in this time. */

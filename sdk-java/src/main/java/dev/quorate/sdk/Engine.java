@@ -82,6 +82,10 @@ final class Engine implements Cluster.Listener {
         return cluster.ring();
     }
 
+    Admission admission() {
+        return admission;
+    }
+
     StartOrder startOrder() {
         return startOrder;
     }

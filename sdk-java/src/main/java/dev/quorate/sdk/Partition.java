@@ -225,14 +225,16 @@ public final class Partition<T> {
         requireNonNull(sortKey, "sortKey");
         requireNonNull(value, "value");
         requireNonNull(options, "options");
-        Bucket<T> encoded;
+        byte[] stored;
         try {
             // The program may change its value while the client looks for the separator.
-            encoded = new Bucket<>(engine, shape.withEncoded(value));
+            stored = shape.encode(value);
         } catch (QuorateException cannotBeSent) {
             return CompletableFuture.failedFuture(cannotBeSent);
         }
-        return keys.then(options.timeout(), found -> encoded.putAsync(found.key(sortKey), value, options));
+        Bucket<T> encoded = new Bucket<>(engine, shape.withEncoded(stored));
+        return keys.then(
+                options.timeout(), stored.length, found -> encoded.putAsync(found.key(sortKey), value, options));
     }
 
     public CompletableFuture<Versioned<T>> deleteAsync(SortKey sortKey, WriteOptions options) {

@@ -21,9 +21,6 @@ final class StartOrder {
 
     /** Applies {@code start} once the separator is known, and after the earlier calls. A search that fails ends the result at once. */
     <A> CompletableFuture<A> inTurn(String bucket, CompletableFuture<Byte> separator, Function<Byte, A> start) {
-        if (separator.isDone() && earlier(bucket) == null) {
-            return separator.thenApply(start);
-        }
         // The steps are composed, since completing each from the one before would nest as deep as the line is long.
         CompletableFuture<CompletableFuture<Boolean>> before = new CompletableFuture<>();
         CompletableFuture<Boolean> turn = before.thenCompose(earlier -> earlier);

@@ -27,9 +27,8 @@ record ValueShape<T>(
         }
     }
 
-    /** Encodes the value now, and returns a shape that gives those bytes for it later. */
-    ValueShape<T> withEncoded(T value) {
-        byte[] stored = encode(value);
+    /** A shape that gives these bytes for any value. */
+    ValueShape<T> withEncoded(byte[] stored) {
         return new ValueShape<>(bucket, Codec.of(same -> stored, codec::decode), resolver, demand);
     }
 

@@ -113,6 +113,54 @@ class PartitionTest {
     }
 
     @Test
+    void theValuesOfPutsThatWaitForTheSeparatorCountAgainstTheBoundOfBytes() {
+        CompletableFuture<Boolean> ringArrives = new CompletableFuture<>();
+        client.close();
+        cluster.nodes.forEach(node -> node.tellsTopologyAfter = ringArrives);
+        client = cluster.builder().maxInFlightBytes(10_000).build();
+        Partition<byte[]> fresh = client.bucket("messages").partition("dev");
+
+        CompletableFuture<?> first = fresh.putAsync(SortKey.of(1), new byte[9_000], WRITING);
+        CompletableFuture<?> second = fresh.putAsync(SortKey.of(2), new byte[9_000], WRITING);
+        assertThat(second).isDone();
+        assertThat(reasonOf(second)).isEqualTo(Reason.OVERLOADED);
+        ringArrives.complete(true);
+        first.join();
+        assertThat(client.counters().refusedInFlight()).isEqualTo(1);
+    }
+
+    @Test
+    void callsInTheLineBehindASearchCountAgainstTheBoundOfCalls() {
+        CompletableFuture<Boolean> ringArrives = new CompletableFuture<>();
+        client.close();
+        cluster.nodes.forEach(node -> node.tellsTopologyAfter = ringArrives);
+        client = cluster.builder().maxInFlight(3).build();
+        Partition<byte[]> fresh = client.bucket("messages").partition("dev");
+        // The callback runs when the separator is known, and before the line has moved on.
+        CompletableFuture<List<CompletableFuture<byte[]>>> behind = fresh.keyAsync(SortKey.of(0))
+                .thenApply(key -> IntStream.range(0, 5)
+                        .mapToObj(number -> fresh.keyAsync(SortKey.of(number)))
+                        .toList());
+        CompletableFuture<?> second = fresh.keyAsync(SortKey.of(0));
+        ringArrives.complete(true);
+        second.join();
+
+        assertThat(behind.join().subList(0, 2)).allSatisfy(CompletableFuture::join);
+        assertThat(behind.join().subList(2, 5)).allMatch(call -> reasonOf(call) == Reason.OVERLOADED);
+        assertThat(client.counters().refusedInFlight()).isEqualTo(3);
+    }
+
+    @Test
+    void aSearchThatFailsGivesItsRoomBack() {
+        client.close();
+        client = cluster.builder().maxInFlight(1).build();
+        for (int i = 0; i < 2; i++) {
+            assertThat(reasonOf(client.bucket("missing").partition("dev").keyAsync(SortKey.of(1))))
+                    .isEqualTo(Reason.BUCKET_NOT_FOUND);
+        }
+    }
+
+    @Test
     void callsWithFuturesCountAndDeleteOverSeveralPages() {
         fill(150);
         room.put("note", "text");
