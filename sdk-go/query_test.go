@@ -59,6 +59,19 @@ func TestAQueryFetchesPagesAsNeededAndOnlyWhatItsLimitLeaves(t *testing.T) {
 	expectRequests(t, requests, " 2", "a/2 1", "a/5 1")
 }
 
+func TestALoopBeginsAQueryAnewAfterItsEndAndAfterAnError(t *testing.T) {
+	requests := make(chan string, 100)
+	bucket := queryNode(requests).start(t, Config{})
+	ending := bucket.Query(t.Context(), "a/", QueryOptions{Limit: 2})
+	failing := bucket.Query(t.Context(), "a/", QueryOptions{After: "a/5"})
+	for range 2 {
+		expectKeys(t, ending, []string{"a/1", "a/2"})
+		_, err := collectKeys(failing)
+		expectRefusal(t, err, ReasonNotBuilt)
+		expectRequests(t, requests, " 2", "a/5 1000", "a/6 1000")
+	}
+}
+
 func TestANodeThatDoesNotKnowQueriesIsNotAskedAgain(t *testing.T) {
 	requests := make(chan string, 100)
 	_, err := collectKeys(queryNode(requests).start(t, Config{}).Query(t.Context(), "a/", QueryOptions{After: "a/9"}))

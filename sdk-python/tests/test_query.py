@@ -5,6 +5,7 @@ from fake_node import PATIENCE_SECONDS, FakeNode
 import quorate
 from quorate import _messages as pb
 from quorate._many import MAX_AT_ONCE
+from quorate._paging import _warn_of_end
 
 
 def page(*keys: bytes, resume_after: bytes = b"", partial: bool = False) -> pb.QueryResponse:
@@ -38,6 +39,16 @@ class QueryTest(unittest.TestCase):
         self.assertRaisesRegex(quorate.QuorateError, "INTERNAL", next, query)
         self.assertEqual([entry.key for entry in query], ["a/2"])
         self.assertEqual(self.node.queries[-1].after, b"a/1")
+
+    def test_another_loop_continues_after_a_break_and_is_empty_with_one_warning_after_the_end(self) -> None:
+        _warn_of_end.cache_clear()
+        self.node.pages = [page(b"a/1", b"a/2")]
+        query = self.bucket.query("a/")
+        with self.assertNoLogs("quorate"):
+            self.assertEqual([next(iter(query)).key, *(entry.key for entry in query)], ["a/1", "a/2"])
+        with self.assertLogs("quorate") as logged:
+            self.assertEqual([*query, *query], [])
+        self.assertEqual(["this query has ended" in line for line in logged.output], [True])
 
     def test_a_query_can_feed_delete_many(self) -> None:
         self.node.pages = [page(b"a/\xff")]

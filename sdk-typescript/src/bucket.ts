@@ -10,8 +10,9 @@ import type { Lease, LeaseOptions } from './lease.js';
 import { acquire } from './operations/acquire.js';
 import { holderIn } from './operations/claim.js';
 import { deleteRange } from './operations/delete-range.js';
+import { resumable } from './operations/listing.js';
 import { forEachKey } from './operations/many.js';
-import { query } from './operations/query.js';
+import { Query } from './operations/query.js';
 import { Scan } from './operations/scan.js';
 import { Update } from './operations/update.js';
 import { watch } from './operations/watch.js';
@@ -300,15 +301,19 @@ export class Bucket<T, K extends Key = string> {
    * them, with the retries of a get. A query is not a snapshot. The bucket needs a separator:
    * `kvctl bucket create NAME --separator /`.
    *
+   * After a `break` or an error, another loop over the same query continues with the next key.
+   *
    * Prefer {@link partition}, which escapes the partition key and orders numbers. This call takes keys as they are stored.
    *
    * @param prefix The partition key, the separator, and optionally the beginning of the sort key.
    * @example
    * for await (const { key, value } of messages.query('chat7/', { reverse: true, limit: 20 })) console.log(key, value);
    */
-  async *query(prefix: K, options: QueryOptions<K> = {}): AsyncGenerator<Versioned<T>> {
-    const checked = checkedQueryOptions(options);
-    yield* query(this.store, this.scope(prefix, checked), this.codec, checked);
+  query(prefix: K, options: QueryOptions<K> = {}): AsyncGenerator<Versioned<T>> {
+    return resumable('query', () => {
+      const checked = checkedQueryOptions(options);
+      return new Query(this.store, this.scope(prefix, checked), this.codec, checked);
+    });
   }
 
   /**
@@ -331,14 +336,17 @@ export class Bucket<T, K extends Key = string> {
   }
 
   /**
-   * Yields each key with the prefix once, in the order of the keys' hashes. A scan is not a snapshot.
+   * Yields each key with the prefix once, in the order of the keys' hashes. A scan is not a snapshot. After a `break`
+   * or an error, another loop over it continues with the next key.
    *
    * @example
    * for await (const { key, value } of carts.scan('eu/')) console.log(key, value);
    */
-  async *scan(prefix: K | string = '', options: ScanOptions = {}): AsyncGenerator<Versioned<T>> {
-    const checked = checkedScanOptions(options);
-    yield* new Scan(this.store, this.scope(prefix, checked), this.codec, checked.resumeAfter !== undefined);
+  scan(prefix: K | string = '', options: ScanOptions = {}): AsyncGenerator<Versioned<T>> {
+    return resumable('scan', () => {
+      const checked = checkedScanOptions(options);
+      return new Scan(this.store, this.scope(prefix, checked), this.codec, checked.resumeAfter !== undefined);
+    });
   }
 
   /**

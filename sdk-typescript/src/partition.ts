@@ -5,7 +5,7 @@ import type { Deletion } from './deletion.js';
 import { invalidRequest } from './errors.js';
 import type { Key, SortKey } from './key.js';
 import { deleteRange, type NewScope } from './operations/delete-range.js';
-import { MAX_PAGE_SIZE, query } from './operations/query.js';
+import { MAX_PAGE_SIZE, Query } from './operations/query.js';
 import { write } from './operations/write.js';
 import {
   checkedOptions,
@@ -227,7 +227,7 @@ export class Partition<T, S extends SortKey = SortKey> {
     const [start, end, behind] = bounds.map((stored) => stored && keys.key(stored));
     const after = options.cursor ? keys.keyIn(options.cursor, options.reverse ?? false) : behind;
     const range = { ...options, start, end, after };
-    for await (const entry of query(store, newScope(keys.key(prefix), range), codec, range)) {
+    for await (const entry of new Query(store, newScope(keys.key(prefix), range), codec, range)) {
       yield withSortKey(entry, keys.sortKey(entry.keyBytes) as Listed<S>);
     }
   }

@@ -86,6 +86,16 @@ void test('a scan refuses a damaged position, and that of another bucket', async
   await assert.rejects(bucket.scan('', { resumeAfter: cursor.position }).next(), INVALID);
 });
 
+void test('another loop over a scan continues after a break', async (context) => {
+  const { node, bucket } = await connected(context);
+  node.keys = [Buffer.from('a'), Buffer.from('b')];
+  const scan = bucket.scan('', { keysOnly: true });
+  const seen: string[] = [];
+  for await (const { key } of scan) if (seen.push(key)) break;
+  for await (const { key } of scan) seen.push(key);
+  assert.deepEqual([seen, node.scans], [['a', 'b'], 1]);
+});
+
 void test('a scan resumes after its last key within a page', async (context) => {
   const { node, bucket } = await connected(context);
   node.keys = [Buffer.from('a'), Buffer.from('b')];

@@ -78,3 +78,47 @@ void test('deleteRange refuses what would widen its range or replace its context
   await assert.rejects(deleteRange({ ifCurrent: true }), /omit context/);
   assert.deepEqual(node.queries, []);
 });
+
+void test('another loop over a query continues after a break or an error', async (context) => {
+  const { node, bucket } = await grouped(context);
+  node.pages = [page(['a/1', 'a/2'], 'a/2')];
+  const query = bucket.query('a/', { limit: 3 });
+  const seen: string[] = [];
+  const readOn = async () => {
+    for await (const { key } of query) seen.push(key);
+  };
+  for await (const { key } of query) if (seen.push(key)) break;
+  await assert.rejects(readOn(), { reason: 'NOT_BUILT' });
+  node.pages = [page(['a/3'], 'a/3')];
+  await readOn();
+
+  assert.deepEqual(seen, ['a/1', 'a/2', 'a/3']);
+  assert.deepEqual(
+    node.queries.map(({ after, limit }) => `${after?.toString() ?? ''} ${limit}`),
+    [' 3', 'a/2 1', 'a/2 1'],
+  );
+});
+
+void test('a loop over a query that has ended is empty, and warns', async (context) => {
+  const { node, bucket } = await grouped(context);
+  const warnings = context.mock.method(process, 'emitWarning', () => {}).mock;
+  node.pages = [page(['a/1'], '')];
+  const query = bucket.query('a/');
+  const seen: string[] = [];
+  for await (const { key } of query) seen.push(key);
+  assert.equal(warnings.callCount(), 0);
+  for await (const { key } of query) seen.push(key);
+
+  assert.deepEqual(seen, ['a/1']);
+  assert.match(String(warnings.calls[0]?.arguments[0]), /this query has ended/);
+});
+
+void test('return ends a query for all its loops', async (context) => {
+  const { node, bucket } = await grouped(context);
+  node.pages = [page(['a/1', 'a/2'], '')];
+  const query = bucket.query('a/');
+  const seen: string[] = [];
+  for await (const { key } of query) await query.return(seen.push(key));
+  for await (const { key } of query) seen.push(key);
+  assert.deepEqual(seen, ['a/1']);
+});

@@ -54,11 +54,15 @@ class QueryPages(Generic[T]):
 
 
 class Query(Entries[T]):
-    """The entries of a query, for one thread. After a QuorateError, iterating again continues where the query has stopped."""
+    """The entries of a query, for one thread. After `break` or a QuorateError, another loop continues where the query has stopped."""
+
+    _call = "query"
 
 
 class AsyncQuery(AsyncEntries[T]):
     """A `Query` for `async for`, in one task."""
+
+    _call = "query"
 
     def blocking(self) -> Query[T]:
         """Returns the same query for code that cannot await."""

@@ -82,7 +82,9 @@ class Cursor(Generic[T]):
 
 
 class Scan(Entries[T]):
-    """The entries of a scan, for one thread. After a QuorateError, iterating again continues where the scan has stopped."""
+    """The entries of a scan, for one thread. After `break` or a QuorateError, another loop continues where the scan has stopped."""
+
+    _call = "scan"
 
     def __init__(self, cursor: Cursor[T]) -> None:
         super().__init__(cursor)
@@ -96,6 +98,8 @@ class Scan(Entries[T]):
 
 class AsyncScan(AsyncEntries[T]):
     """A `Scan` for `async for`, in one task."""
+
+    _call = "scan"
 
     def __init__(self, cursor: Cursor[T]) -> None:
         super().__init__(cursor)

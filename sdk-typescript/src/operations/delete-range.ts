@@ -6,7 +6,7 @@ import type { Options, QueryOptions } from '../options.js';
 import type { Scope } from '../scope.js';
 import type { Store } from '../store.js';
 import { MAX_CONCURRENT_KEYS } from './many.js';
-import { query } from './query.js';
+import { Query } from './query.js';
 import { write } from './write.js';
 
 /** A read shows at least one more sibling, so only a key that keeps getting large ones needs more. */
@@ -46,7 +46,7 @@ export async function deleteRange(
   const deleteKey = (found: Found) => deleteFound(store, newScope, found, options);
   let deleted = 0;
   let batch: Found[] = [];
-  for await (const { keyBytes, context, partial } of query(store, newScope(prefix, reading), bytes, reading)) {
+  for await (const { keyBytes, context, partial } of new Query(store, newScope(prefix, reading), bytes, reading)) {
     if (!chosen(keyBytes) || batch.push({ keyBytes, context, partial }) < MAX_CONCURRENT_KEYS) continue;
     deleted += await countDeleted(batch.map(deleteKey));
     batch = [];

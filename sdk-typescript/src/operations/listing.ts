@@ -7,6 +7,7 @@ import { warnOfWriteOptions } from '../options.js';
 import { KEYS_ONLY_CONTEXT } from '../protocol.js';
 import type { Scope } from '../scope.js';
 import { Versioned } from '../versioned.js';
+import { warnOnce } from '../warnings.js';
 
 export function checkListing(calls: 'scans' | 'queries', scope: Scope): void {
   refuseTouch(scope);
@@ -24,4 +25,34 @@ export function listed<T>(
   const keyBytes = Buffer.from(key);
   const seen = keysOnly ? Buffer.from(KEYS_ONLY_CONTEXT) : context;
   return new Versioned(codec, keyBytes.toString(), siblings, seen, partial, { keyBytes, keysOnly });
+}
+
+/**
+ * Makes a generator of a listing that keeps its place, and opens the listing when the first entry is needed. Each loop
+ * gets a generator of its own, because `for await` closes the one that it leaves.
+ */
+export function resumable<E>(call: 'scan' | 'query', open: () => AsyncIterable<E>): AsyncGenerator<E> {
+  let listing: AsyncIterable<E> | undefined;
+  let ended = false;
+  let closed = false;
+  async function* remaining(): AsyncGenerator<E> {
+    if (closed) return;
+    for await (const entry of (listing ??= open())) {
+      yield entry;
+      if (closed) return;
+    }
+    ended = true;
+  }
+  const single = remaining();
+  const close = single.return.bind(single);
+  return Object.assign(single, {
+    [Symbol.asyncIterator]() {
+      if (ended) warnOnce(`this ${call} has ended, so another loop over it is empty; call ${call} again to begin anew`);
+      return remaining();
+    },
+    return(value: unknown) {
+      closed = true;
+      return close(value);
+    },
+  });
 }

@@ -1,5 +1,6 @@
 import type { AnyCodec } from '../codecs.js';
 import { invalidRequest } from '../errors.js';
+import type { QueryRequest, ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
 import { encodeKey, type Key } from '../key.js';
 import type { QueryOptions } from '../options.js';
 import { EMPTY } from '../protocol.js';
@@ -10,29 +11,56 @@ import { checkListing, listed } from './listing.js';
 
 export const MAX_PAGE_SIZE = 1000;
 
-/** Yields the keys of one partition key in order, and reads each page when the loop needs it. */
-export async function* query<T>(
-  store: Store,
-  scope: Scope,
-  codec: AnyCodec<T>,
-  options: QueryOptions<Key>,
-): AsyncGenerator<Versioned<T>> {
-  checkListing('queries', scope);
-  const { reverse = false, keysOnly = false, pageSize = MAX_PAGE_SIZE } = options;
-  const range = { start: boundOf(options.start), end: boundOf(options.end), reverse, keysOnly };
-  if (options.end !== undefined && range.end.length === 0) {
-    throw invalidRequest('end is empty, which nodes would take for no end; give a whole key, or omit it', scope.key);
+/**
+ * The keys of one partition key in order. It reads each page when a loop needs it. Its state outlives an iterator, so a
+ * second loop continues where the first ended.
+ */
+export class Query<T> {
+  private readonly range: Pick<QueryRequest, 'start' | 'end' | 'reverse' | 'keysOnly'>;
+  /** The entries of the present page that the program has not received yet. */
+  private remaining: ScanResponse_Entry[] = [];
+  /** The key behind which the next page begins. This is undefined after the last page. */
+  private after: Uint8Array | undefined;
+  /** How many keys the limit leaves to later pages. */
+  private wanted: number;
+
+  constructor(
+    private readonly store: Store,
+    private readonly scope: Scope,
+    private readonly codec: AnyCodec<T>,
+    private readonly options: QueryOptions<Key>,
+  ) {
+    checkListing('queries', scope);
+    const { reverse = false, keysOnly = false } = options;
+    this.range = { start: boundOf(options.start), end: boundOf(options.end), reverse, keysOnly };
+    if (options.end !== undefined && this.range.end.length === 0) {
+      throw invalidRequest('end is empty, which nodes would take for no end; give a whole key, or omit it', scope.key);
+    }
+    this.after = boundOf(options.after);
+    this.wanted = options.limit ?? Infinity;
   }
-  let after = boundOf(options.after);
-  let wanted = options.limit ?? Infinity;
-  do {
-    const deadline = store.session.deadlineAfter(options.timeout);
-    const page = await store.queryPage({ ...scope, deadline }, { ...range, after, limit: Math.min(wanted, pageSize) });
-    for (const entry of page.entries) yield listed(codec, entry, options);
-    wanted -= page.entries.length;
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Versioned<T>> {
+    while (true) {
+      const entry = this.remaining.shift();
+      if (entry) yield listed(this.codec, entry, this.options);
+      else if (this.after) await this.readPage(this.after);
+      else return;
+    }
+  }
+
+  private async readPage(behind: Uint8Array): Promise<void> {
+    const { timeout, pageSize = MAX_PAGE_SIZE } = this.options;
+    const scope = { ...this.scope, deadline: this.store.session.deadlineAfter(timeout) };
+    const limit = Math.min(this.wanted, pageSize);
+    const { entries, resumeAfter: after } = await this.store.queryPage(scope, { ...this.range, after: behind, limit });
+    // A concurrent loop over the same query may have taken this page meanwhile.
+    if (behind !== this.after) return;
+    this.remaining = entries;
+    this.wanted -= entries.length;
     // A page that covers only deleted keys is empty, and is not the end.
-    after = page.resumeAfter;
-  } while (after.length > 0 && wanted > 0);
+    this.after = after.length > 0 && this.wanted > 0 ? after : undefined;
+  }
 }
 
 function boundOf(key: Key | undefined): Uint8Array {

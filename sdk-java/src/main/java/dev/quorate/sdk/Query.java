@@ -43,6 +43,9 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     /** The key behind which the next page begins; empty for the start of the range, and null after the last page. */
     private @Nullable ByteString after;
 
+    /** Whether a loop has reached the end. */
+    private boolean ended;
+
     Query(Engine engine, ValueShape<T> shape, ByteString prefix, QueryOptions options) {
         this.engine = engine;
         this.waiting = new Waiting(engine);
@@ -53,9 +56,12 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         this.after = options.after();
     }
 
-    /** Continues at the position of this query. */
+    /** Continues at the position of this query. After its end, the iterator is empty, and the client logs one warning. */
     @Override
     public Iterator<ScanEntry<T>> iterator() {
+        if (ended) {
+            engine.warnOnce("this query has ended, so another loop over it is empty; call query again to begin anew");
+        }
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -135,6 +141,7 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     private boolean advance() {
         while (!page.hasNext()) {
             if (after == null) {
+                ended = true;
                 return false;
             }
             waiting.refuseLoopThread();

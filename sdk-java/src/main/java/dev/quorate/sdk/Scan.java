@@ -61,6 +61,9 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
 
     private @Nullable ByteString lastGiven;
 
+    /** Whether a loop has reached the end. */
+    private boolean ended;
+
     Scan(Engine engine, ValueShape<T> shape, ScanOptions options) {
         this.engine = engine;
         this.waiting = new Waiting(engine);
@@ -69,9 +72,12 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
         this.nextPageToken = options.start().isEnd() ? null : options.start().pageToken();
     }
 
-    /** Continues at the position of this scan. */
+    /** Continues at the position of this scan. After its end, the iterator is empty, and the client logs one warning. */
     @Override
     public Iterator<ScanEntry<T>> iterator() {
+        if (ended) {
+            engine.warnOnce("this scan has ended, so another loop over it is empty; call scan again to begin anew");
+        }
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -162,6 +168,7 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
     private boolean advance() {
         while (readPage() == 0) {
             if (nextPageToken == null) {
+                ended = true;
                 return false;
             }
         }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import dev.quorate.proto.kv.v1.QueryRequest;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class QueryTest {
     private static final List<String> KEYS =
@@ -59,6 +63,29 @@ class QueryTest {
 
     private List<QueryRequest> requests() {
         return cluster.nodes.stream().flatMap(node -> node.queries.stream()).toList();
+    }
+
+    @Test
+    void anotherLoopContinuesAfterABreakAndIsEmptyWithOneWarningAfterTheEnd() {
+        Logger log = (Logger) LoggerFactory.getLogger(QuorateClient.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+        try {
+            Query<String> query = bucket.query("chat/", SMALL_PAGES);
+            assertThat(query.iterator().next().key()).isEqualTo("chat/0");
+            assertThat(keys(query)).isEqualTo(KEYS.subList(1, KEYS.size()));
+            Scan<String> scan = bucket.scan();
+            assertThat(keys(scan)).hasSameSizeAs(KEYS);
+            assertThat(lines.list).noneMatch(line -> line.getMessage().contains("has ended"));
+
+            assertThat(List.of(keys(query), keys(query), keys(scan))).allMatch(List::isEmpty);
+            assertThat(lines.list)
+                    .extracting(line -> line.getMessage().split(",", -1)[0])
+                    .containsOnlyOnce("this query has ended", "this scan has ended");
+        } finally {
+            log.detachAppender(lines);
+        }
     }
 
     @Test
