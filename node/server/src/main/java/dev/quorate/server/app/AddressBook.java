@@ -31,6 +31,7 @@ final class AddressBook {
     private final List<Address> seeds;
     private final InetSocketAddress listening;
     private final SortedMap<NodeId, NodeSettings.MemberSettings> founders = new TreeMap<>();
+    private final ProxiedPeers proxiedPeers = new ProxiedPeers(System.getenv());
     private int clientPort;
     private int peerPort;
     private int adminPort;
@@ -114,12 +115,16 @@ final class AddressBook {
     /** The route to each other active node. Call on the loop. */
     SortedMap<NodeId, PeerRoute> peers() {
         SortedMap<NodeId, PeerRoute> routes = new TreeMap<>();
+        SortedMap<NodeId, String> proxied = proxiedPeers.addresses();
         for (NodeEntry node : ring.state().active()) {
             if (node.id().equals(self)) {
                 continue;
             }
             NodeSettings.MemberSettings founder = founders.get(node.id());
-            if (founder == null) {
+            String proxy = proxied.get(node.id());
+            if (proxy != null) {
+                routes.put(node.id(), new PeerRoute(List.of(proxy), true));
+            } else if (founder == null) {
                 routes.put(node.id(), new PeerRoute(List.of(node.peerAddress()), false));
             } else if (founder.via().isPresent()) {
                 routes.put(node.id(), new PeerRoute(List.of(founder.via().get().toString()), true));
