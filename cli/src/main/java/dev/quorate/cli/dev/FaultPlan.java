@@ -33,6 +33,13 @@ public record FaultPlan(long revision, SortedMap<Direction, Disturbance> disturb
         return new FaultPlan(revision + 1, all, List.of());
     }
 
+    /** The next revision, without the disturbances of directions that have no link, such as those of a removed node. */
+    FaultPlan within(List<Direction> links) {
+        SortedMap<Direction, Disturbance> left = new TreeMap<>(disturbances);
+        left.keySet().retainAll(links);
+        return new FaultPlan(revision + 1, left, List.of());
+    }
+
     FaultPlan healed() {
         return new FaultPlan(revision + 1, Collections.emptySortedMap(), List.of());
     }

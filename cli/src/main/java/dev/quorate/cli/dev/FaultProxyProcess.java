@@ -1,6 +1,7 @@
 package dev.quorate.cli.dev;
 
 import dev.quorate.cli.faults.Direction;
+import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.faults.FaultProxy;
 import dev.quorate.cli.faults.Link;
 import dev.quorate.cli.local.ClusterFile;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * The proxy of a local cluster or between linked ones, in a process that outlives the command that started it. It applies {@code faults.json} in the cluster's folder, and ends
@@ -37,7 +39,7 @@ final class FaultProxyProcess {
             if (linked == null) {
                 serve(
                         folder,
-                        links(folder.read().orElseThrow()),
+                        () -> folder.read().map(FaultProxyProcess::links).orElse(List.of()),
                         look -> Files.exists(folder.root().resolve("cluster.json")));
                 return;
             }
@@ -46,7 +48,7 @@ final class FaultProxyProcess {
                 List<Link> links = links(folder, linked);
                 serve(
                         folder,
-                        links,
+                        () -> links,
                         look -> look % LOOKS_PER_READING != 0
                                 || (Files.exists(folder.linkedFile()) && links.equals(links(folder, linked))));
             }
@@ -55,29 +57,46 @@ final class FaultProxyProcess {
         }
     }
 
-    private static void serve(ClusterFolder folder, List<Link> links, LongPredicate goesOn)
+    /** @param links asked again for each revision of the plan */
+    private static void serve(ClusterFolder folder, Supplier<List<Link>> links, LongPredicate goesOn)
             throws IOException, InterruptedException {
-        try (FaultProxy proxy = FaultProxy.start(links)) {
+        try (FaultProxy proxy = FaultProxy.start(links.get())) {
             long inForce = -1;
+            String lastProblem = "";
             for (long look = 1; goesOn.test(look); look++) {
-                FaultPlan plan = FaultPlan.read(folder);
-                if (plan.revision() != inForce) {
-                    apply(plan, proxy);
-                    inForce = plan.revision();
-                    folder.replace(folder.faultsInForce(), Long.toString(inForce));
-                    System.out.println("revision " + inForce + ": "
-                            + (plan.disturbances().isEmpty() ? "no disturbances" : plan.disturbances()));
+                try {
+                    FaultPlan plan = FaultPlan.read(folder);
+                    if (plan.revision() != inForce) {
+                        apply(plan, links.get(), proxy);
+                        folder.replace(folder.faultsInForce(), Long.toString(plan.revision()));
+                        inForce = plan.revision();
+                    }
+                    lastProblem = "";
+                } catch (IOException | RuntimeException unusable) {
+                    if (!proxy.isRunning()) {
+                        throw unusable;
+                    }
+                    // The nodes need the proxy, so it goes on with the faults that it has.
+                    if (!lastProblem.equals(unusable.toString())) {
+                        lastProblem = unusable.toString();
+                        System.out.println("cannot apply " + folder.faults() + ": " + lastProblem);
+                    }
                 }
                 Thread.sleep(LOOK_MILLIS);
             }
         }
     }
 
-    private static void apply(FaultPlan plan, FaultProxy proxy) {
-        proxy.disturb(plan.disturbances());
+    private static void apply(FaultPlan plan, List<Link> links, FaultProxy proxy) {
+        proxy.relink(links).forEach(System.out::println);
+        Map<Direction, Disturbance> disturbances =
+                plan.within(links.stream().map(Link::direction).toList()).disturbances();
+        proxy.disturb(disturbances);
         for (Direction direction : plan.resets()) {
             proxy.reset(direction.from(), direction.to());
         }
+        System.out.println(
+                "revision " + plan.revision() + ": " + (disturbances.isEmpty() ? "no disturbances" : disturbances));
     }
 
     /** The ports towards a cluster lead to its nodes in turn. While it is wiped they lead to port 0, where nothing can listen. */
@@ -96,11 +115,8 @@ final class FaultProxyProcess {
 
     private static List<Link> links(ClusterFile cluster) {
         return cluster.proxy().orElseThrow().links().stream()
-                .map(link -> new Link(
-                        link.from(),
-                        link.to(),
-                        local(link.port()),
-                        local(cluster.node("n" + link.to()).orElseThrow().peerPort())))
+                .flatMap(link -> cluster.node("n" + link.to()).stream()
+                        .map(to -> new Link(link.from(), link.to(), local(link.port()), local(to.peerPort()))))
                 .toList();
     }
 

@@ -54,15 +54,10 @@ final class FreePorts {
         return find(nodes, FIRST, STEP, port -> free.test(port) && free.test(port + 1) && free.test(port + 2));
     }
 
-    /** For a proxy whose port was taken. */
+    /** For a link of a proxy: far from the ports of nodes, which leaves room for more nodes. */
     static int singleBeside(Set<Integer> taken) {
         return find(1, FIRST_PROXIED, 1, port -> !taken.contains(port) && free(port))
                 .get(0);
-    }
-
-    /** For proxies: far from the ports of nodes, which leaves room for more nodes. */
-    static List<Integer> singles(int ports) {
-        return find(ports, FIRST_PROXIED, 1, FreePorts::free);
     }
 
     /** For the proxy between clusters: apart from the proxies within them. */

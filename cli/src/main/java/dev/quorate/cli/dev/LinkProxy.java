@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.faults.Direction;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
@@ -12,9 +13,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Starts, controls and stops the proxy of a local cluster. */
 final class LinkProxy {
+    /** Names the file of {@link #writeRoutes} to a node. */
+    static final String ROUTES_VARIABLE = "KVNODE_PROXIED_PEERS_FILE";
+
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -24,18 +32,55 @@ final class LinkProxy {
         this.folder = folder;
     }
 
-    /** Chooses a port for each direction of each pair of nodes; starts nothing. */
-    static ClusterFile.Proxy between(List<ClusterFile.Node> nodes) {
-        List<Integer> ports = FreePorts.singles(nodes.size() * (nodes.size() - 1));
+    /** Gives each direction of each pair of nodes a link, and drops all other links. It starts nothing, and leaves a cluster without a proxy as it is. */
+    static ClusterFile linked(ClusterFile cluster) {
+        ClusterFile.Proxy proxy = cluster.proxy().orElse(null);
+        if (proxy == null) {
+            return cluster;
+        }
+        Map<Direction, Integer> ports = new TreeMap<>();
+        proxy.links().forEach(link -> ports.put(direction(link), link.port()));
+        Set<Integer> taken = new TreeSet<>(ports.values());
+        cluster.nodes().forEach(node -> taken.addAll(Relocation.ports(node)));
         List<ClusterFile.ProxiedLink> links = new ArrayList<>();
-        for (ClusterFile.Node from : nodes) {
-            for (ClusterFile.Node to : nodes) {
+        for (ClusterFile.Node from : cluster.nodes()) {
+            for (ClusterFile.Node to : cluster.nodes()) {
                 if (from.number() != to.number()) {
-                    links.add(new ClusterFile.ProxiedLink(from.number(), to.number(), ports.get(links.size())));
+                    int port = ports.computeIfAbsent(
+                            new Direction(from.number(), to.number()), unlinked -> FreePorts.singleBeside(taken));
+                    taken.add(port);
+                    links.add(new ClusterFile.ProxiedLink(from.number(), to.number(), port));
                 }
             }
         }
-        return new ClusterFile.Proxy(links, null);
+        return cluster.with(new ClusterFile.Proxy(links, proxy.process()));
+    }
+
+    private static Direction direction(ClusterFile.ProxiedLink link) {
+        return new Direction(link.from(), link.to());
+    }
+
+    /** Tells each node at which ports of the proxy it reaches the others. A node reads its file again whenever the ring changes. */
+    void writeRoutes(ClusterFile cluster) throws IOException {
+        for (ClusterFile.Node from : cluster.nodes()) {
+            String routes = cluster.nodes().stream()
+                    .filter(to -> to.number() != from.number())
+                    .map(to -> to.id() + " 127.0.0.1:" + cluster.peerPort(from, to) + "\n")
+                    .collect(Collectors.joining());
+            Path file = folder.proxiedPeers(from);
+            if (Files.isDirectory(folder.nodeFolder(from))
+                    && !(Files.exists(file) && Files.readString(file).equals(routes))) {
+                folder.replace(file, routes);
+            }
+        }
+    }
+
+    /** Returns when the proxy, which must run, has the links that the cluster's file lists. */
+    void relink(ClusterFile.Proxy proxy) throws IOException, InterruptedException {
+        apply(
+                proxy,
+                FaultPlan.read(folder)
+                        .within(proxy.links().stream().map(LinkProxy::direction).toList()));
     }
 
     /** Starts the proxy, and waits until it listens and has applied the cuts and disturbances of the last one. */

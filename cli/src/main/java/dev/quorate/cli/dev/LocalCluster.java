@@ -136,8 +136,8 @@ public final class LocalCluster implements ProxiedNetwork {
                 .toList();
         int replicas = Math.min(nodes, MOST_REPLICAS);
         Optional<ClusterFile.Proxy> proxy =
-                shape.proxied() ? Optional.of(LinkProxy.between(members)) : Optional.empty();
-        ClusterFile cluster = new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy);
+                shape.proxied() ? Optional.of(new ClusterFile.Proxy(List.of(), null)) : Optional.empty();
+        ClusterFile cluster = LinkProxy.linked(new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy));
 
         folder.create();
         folder.forgetCluster();
@@ -177,7 +177,7 @@ public final class LocalCluster implements ProxiedNetwork {
         cluster.nodes().forEach(node -> taken.addAll(List.of(node.clientPort(), node.peerPort(), node.adminPort())));
         int port = FreePorts.tripleBeside(taken);
         ClusterFile.Node added = new ClusterFile.Node(number, port, port + 1, port + 2, heap, null);
-        ClusterFile larger = cluster.plus(added);
+        ClusterFile larger = LinkProxy.linked(cluster.plus(added));
         folder.createNodeFolder(added);
         folder.writeSecret(
                 folder.configuration(added),
@@ -204,8 +204,9 @@ public final class LocalCluster implements ProxiedNetwork {
         stop(List.of(cluster.node(node.id()).orElse(node)));
         // The entry last: if this command is killed, the next one finds what is left.
         folder.removeNode(node);
-        cluster = cluster.without(node);
+        cluster = LinkProxy.linked(cluster.without(node));
         folder.write(cluster);
+        updateLinks();
     }
 
     /**
@@ -279,11 +280,17 @@ public final class LocalCluster implements ProxiedNetwork {
     List<ClusterFile.Node> launchAll(List<ClusterFile.Node> down) throws IOException, InterruptedException {
         LocalRestore.requireFinished(folder);
         ClusterFile before = cluster;
-        cluster = new Relocation(folder, progress).settle(cluster, down);
-        if (!cluster.equals(before)) {
-            // The proxy reads the addresses of the nodes only when it starts.
+        cluster = LinkProxy.linked(new Relocation(folder, progress).settle(cluster, down));
+        // The proxy of an earlier release, whose nodes have no routes, reads its links only when it starts.
+        boolean earlierRelease =
+                cluster.nodes().stream().map(folder::proxiedPeers).noneMatch(Files::exists);
+        if (!cluster.equals(before) || earlierRelease) {
             stopProxy();
         }
+        if (!cluster.equals(before)) {
+            folder.write(cluster);
+        }
+        updateLinks();
         // Before the nodes, which reach each other through it.
         startProxy();
         Thread preparing = new Thread(NodeProbe::prepare, "probe");
@@ -317,6 +324,17 @@ public final class LocalCluster implements ProxiedNetwork {
 
     private static int pagePort(ClusterFile.Node node) {
         return node.adminPort() + 1;
+    }
+
+    /** Brings the routes of the nodes, and a proxy that runs, in line with the cluster's file. */
+    private void updateLinks() throws IOException, InterruptedException {
+        ClusterFile.Proxy proxy = cluster.proxy().orElse(null);
+        if (proxy != null) {
+            new LinkProxy(folder).writeRoutes(cluster);
+            if (proxy.alive()) {
+                new LinkProxy(folder).relink(proxy);
+            }
+        }
     }
 
     private void stopProxy() throws IOException, InterruptedException {
@@ -384,6 +402,9 @@ public final class LocalCluster implements ProxiedNetwork {
         if (!attached) {
             // Attached nodes are measured, so they write their log as installed ones do.
             withHeap.putAll(faultsOf(node).prepare());
+        }
+        if (cluster.proxy().isPresent()) {
+            withHeap.put(LinkProxy.ROUTES_VARIABLE, folder.proxiedPeers(node).toString());
         }
         if (!PAGE_SETTING.matcher(folder.readConfiguration(node)).find()) {
             int usual = pagePort(node);

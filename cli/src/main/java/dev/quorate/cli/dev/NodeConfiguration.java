@@ -73,7 +73,7 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
         String seeds = cluster.nodes().stream()
                 .filter(seed ->
                         seed.number() != self.number() || cluster.nodes().size() == 1)
-                .map(seed -> "    - " + seed.peerAddress() + "\n")
+                .map(seed -> "    - 127.0.0.1:" + cluster.peerPort(self, seed) + "\n")
                 .collect(Collectors.joining());
         String listen = """
                 # Written by kvctl dev; 'kvctl dev remove' removes it.

@@ -36,6 +36,7 @@ public final class FaultProxy implements AutoCloseable {
 
     private final Selector selector;
     private final SortedMap<Direction, Way> ways = new TreeMap<>();
+    private final Map<Link, ServerSocketChannel> listeners = new LinkedHashMap<>();
     private final List<Relay> relays = new ArrayList<>();
     private final Map<Relay, Long> dueNanos = new LinkedHashMap<>();
     private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
@@ -53,13 +54,7 @@ public final class FaultProxy implements AutoCloseable {
         FaultProxy proxy = new FaultProxy(Selector.open());
         try {
             for (Link link : links) {
-                proxy.ways.computeIfAbsent(link.direction(), direction -> new Way());
-                proxy.ways.computeIfAbsent(link.direction().reversed(), direction -> new Way());
-                ServerSocketChannel listener = ServerSocketChannel.open();
-                listener.configureBlocking(false);
-                listener.register(proxy.selector, SelectionKey.OP_ACCEPT, link);
-                listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-                listener.bind(link.proxied());
+                proxy.listen(link);
             }
         } catch (IOException failed) {
             proxy.closeSockets();
@@ -68,6 +63,63 @@ public final class FaultProxy implements AutoCloseable {
         proxy.thread.setDaemon(true);
         proxy.thread.start();
         return proxy;
+    }
+
+    /**
+     * Replaces the links with these. The connections of those that stay are not affected.
+     *
+     * @return what went wrong with each link whose address is taken; the next call tries it again
+     */
+    public List<String> relink(Collection<Link> links) {
+        return ask(() -> {
+            for (Link gone : new ArrayList<>(listeners.keySet())) {
+                if (!links.contains(gone)) {
+                    unlink(gone);
+                }
+            }
+            // The selector frees the addresses of closed listeners only now.
+            selector.selectNow();
+            List<String> failures = new ArrayList<>();
+            for (Link link : links) {
+                try {
+                    if (!listeners.containsKey(link)) {
+                        listen(link);
+                    }
+                } catch (IOException taken) {
+                    failures.add(link.direction() + " cannot listen at " + link.proxied() + ": " + taken.getMessage());
+                }
+            }
+            return failures;
+        });
+    }
+
+    private void listen(Link link) throws IOException {
+        ways.computeIfAbsent(link.direction(), direction -> new Way());
+        ways.computeIfAbsent(link.direction().reversed(), direction -> new Way());
+        ServerSocketChannel listener = ServerSocketChannel.open();
+        try {
+            listener.configureBlocking(false);
+            listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            listener.bind(link.proxied());
+            listener.register(selector, SelectionKey.OP_ACCEPT, link);
+        } catch (IOException failed) {
+            listener.close();
+            throw failed;
+        }
+        listeners.put(link, listener);
+    }
+
+    private void unlink(Link link) throws IOException {
+        ServerSocketChannel listener = listeners.remove(link);
+        if (listener != null) {
+            listener.close();
+        }
+        for (Relay relay : new ArrayList<>(relays)) {
+            if (relay.link().equals(link)) {
+                relay.reset();
+                forget(relay);
+            }
+        }
     }
 
     /** Replaces all present faults with these. */
@@ -84,6 +136,11 @@ public final class FaultProxy implements AutoCloseable {
             // A copy, because relays that have ended leave the list.
             new ArrayList<>(relays).forEach(this::advance);
         });
+    }
+
+    /** False after {@link #close}, and after a defect has ended the proxy's thread. */
+    public boolean isRunning() {
+        return thread.isAlive();
     }
 
     public void heal() {

@@ -142,6 +142,11 @@ public final class ClusterFolder {
         return nodeFolder(node).resolve("disk-fault");
     }
 
+    /** The file from which the node reads where the proxy leads to its peers. */
+    public Path proxiedPeers(ClusterFile.Node node) {
+        return nodeFolder(node).resolve("proxied-peers");
+    }
+
     /** See {@link PausesFile}. */
     public Path pauses(ClusterFile.Node node) {
         return nodeFolder(node).resolve("pauses.json");

@@ -273,6 +273,31 @@ class FaultProxyTest {
     }
 
     @Test
+    void linksComeAndGoBesideAConnectionThatStays() throws IOException {
+        InetSocketAddress target = (InetSocketAddress) second.getLocalSocketAddress();
+        Link first = new Link(1, 2, proxied, target);
+        InetSocketAddress added = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+        try (Connection staying = connect()) {
+            assertThat(proxy.relink(List.of(first, new Link(3, 2, added, target))))
+                    .isEmpty();
+            // The address passes to another link, and that of a third is taken.
+            assertThat(proxy.relink(List.of(first, new Link(4, 2, added, target), new Link(5, 2, target, target))))
+                    .singleElement()
+                    .asString()
+                    .startsWith("n5->n2 cannot listen");
+            try (Connection fresh = new Connection(new Socket(added.getAddress(), added.getPort()), second.accept())) {
+                fresh.first().getOutputStream().write(HELLO);
+                assertArrives(fresh.second(), HELLO);
+                assertThat(proxy.forwardedBytes(new Direction(4, 2))).isEqualTo(HELLO.length);
+                assertThat(proxy.relink(List.of(first))).isEmpty();
+                assertThat(proxy.connections()).isEqualTo(1);
+            }
+            staying.first().getOutputStream().write(HELLO);
+            assertArrives(staying.second(), HELLO);
+        }
+    }
+
+    @Test
     void anUnknownLinkIsAnError() {
         assertThatThrownBy(() -> proxy.disturb(Map.of(new Direction(1, 3), Disturbance.CUT)))
                 .hasMessageContaining("n1->n3");
