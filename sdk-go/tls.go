@@ -16,7 +16,7 @@ import (
 
 // TLSFiles names the PEM files from which [LoadTLS] builds a configuration.
 type TLSFiles struct {
-	// CA holds the cluster's authority, as "kvctl cert show" prints it. It is required.
+	// CA holds the cluster's CA, as "kvctl cert show" prints it. It is required.
 	CA string
 	// Certificate identifies the user in place of a token. It holds a certificate and its key, as
 	// "kvctl cert client" prints them.
@@ -31,7 +31,7 @@ type TLSFiles struct {
 func LoadTLS(files TLSFiles) (*tls.Config, error) {
 	authority, err := readPEM(files.CA)
 	if err != nil {
-		return nil, fmt.Errorf("quorate: cannot read the authority in TLSFiles.CA: %w", err)
+		return nil, fmt.Errorf("quorate: cannot read the CA in TLSFiles.CA: %w", err)
 	}
 	config := &tls.Config{RootCAs: x509.NewCertPool()}
 	if !config.RootCAs.AppendCertsFromPEM(authority) {

@@ -86,7 +86,7 @@ func TestUnusableFilesAreRefusedBeforeAnyConnection(t *testing.T) {
 	_, otherKey := selfSigned(t, "other")
 	ca := fileWith(t, certificate)
 	for want, files := range map[string]TLSFiles{
-		"cannot read the authority":    {},
+		"cannot read the CA":           {},
 		"has no certificate":           {CA: fileWith(t, key)},
 		"without TLSFiles.Certificate": {CA: ca, Key: fileWith(t, key)},
 		"with the key in " + ca:        {CA: ca, Certificate: ca},

@@ -60,7 +60,7 @@ public final class Authority {
     /** @param source names the file in errors */
     public static Authority of(String source, Pem pem) throws PemException {
         if (pem.certificates().isEmpty()) {
-            throw new PemException(source + " holds no certificate: kvctl cert ca creates an authority");
+            throw new PemException(source + " holds no certificate: kvctl cert ca creates a CA");
         }
         List<Credential> issuers = new ArrayList<>();
         for (X509Certificate certificate : pem.certificates()) {
@@ -70,7 +70,7 @@ public final class Authority {
                 }
                 if (certificate.getBasicConstraints() < 0) {
                     throw new PemException(source + " holds the key of " + certificate.getSubjectX500Principal()
-                            + ", which is no certificate authority: name the file of the authority that issued it");
+                            + ", which is no CA: name the file of the CA that issued it");
                 }
                 issuers.add(new Credential(List.of(certificate), key));
                 break;
@@ -174,7 +174,7 @@ public final class Authority {
     public void requireUnexpired(String source, Instant now) throws PemException {
         Validity validity = Validity.of(firstToEndFrom(issuer()));
         if (validity.hasEnded(now)) {
-            throw new PemException("the authority in " + source + " expired at " + validity.end()
+            throw new PemException("the CA in " + source + " expired at " + validity.end()
                     + ": add a new one with kvctl cert ca --add-to " + source + ", and copy the file to all nodes");
         }
     }
@@ -226,7 +226,7 @@ public final class Authority {
 
     private Credential issuing() {
         if (issuers.isEmpty()) {
-            throw new IllegalStateException("the authority has no key");
+            throw new IllegalStateException("the CA has no key");
         }
         return issuers.get(0);
     }

@@ -72,8 +72,7 @@ class AuthorityTest {
     @Test
     void aClientsFileIsNoAuthority() {
         assertThatThrownBy(() -> Authority.of("shop.pem", parse(client("shop").pem())))
-                .hasMessageContaining(
-                        "shop.pem holds the key of CN=shop, OU=client, which is no certificate authority");
+                .hasMessageContaining("shop.pem holds the key of CN=shop, OU=client, which is no CA");
     }
 
     @Test

@@ -125,7 +125,7 @@ class CredentialsTest {
     void mismatchesAreNamed() throws Exception {
         Files.writeString(
                 folder.resolve("other.pem"), Authority.create(Instant.now()).pem());
-        assertThat(put("--ca", "other.pem").err()).contains("not signed by the given authority");
+        assertThat(put("--ca", "other.pem").err()).contains("not signed by the given CA");
         assertThat(put("--ca", "ca.pem", "-e", node.endpoint().replace("127.0.0.1", "localhost"))
                         .err())
                 .contains("not for this host");

@@ -101,7 +101,7 @@ public final class QuorateClient implements AutoCloseable {
         for (String seed : seeds) {
             if (!credentials.protects(seed)) {
                 throw new IllegalArgumentException("the token would travel to " + seed
-                        + " without encryption: name the cluster's authority with ca(...)");
+                        + " without encryption: name the cluster's CA with ca(...)");
             }
         }
     }
@@ -374,8 +374,7 @@ public final class QuorateClient implements AutoCloseable {
 
         private @Nullable ClientTls tls() {
             if (ca == null && certificate != null) {
-                throw new IllegalArgumentException(
-                        "a certificate needs TLS: name the cluster's authority with ca(...)");
+                throw new IllegalArgumentException("a certificate needs TLS: name the cluster's CA with ca(...)");
             }
             Path authority = ca;
             try {

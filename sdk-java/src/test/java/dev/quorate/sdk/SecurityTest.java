@@ -201,8 +201,7 @@ class SecurityTest {
                         elsewhere.builder().ca(other).token("qt_first").build()) {
             assertThat(failureToConnect(plain, toPlain)).hasMessageContaining("does not speak TLS");
             assertThat(failureToConnect(elsewhere, toOtherHost)).hasMessageContaining("not for this host");
-            assertThat(failureToConnect(elsewhere, withOtherCa))
-                    .hasMessageContaining("not signed by the given authority");
+            assertThat(failureToConnect(elsewhere, withOtherCa)).hasMessageContaining("not signed by the given CA");
             assertThat(presented).isEmpty();
         }
     }

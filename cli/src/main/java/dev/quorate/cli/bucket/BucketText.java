@@ -27,7 +27,7 @@ final class BucketText {
                         "BLIND WRITES",
                         "READ REPAIR",
                         "TTL",
-                        "LONGEST LIFE",
+                        "MAXIMUM TTL",
                         "COMPRESSED",
                         "CHANGES",
                         "SEPARATOR",

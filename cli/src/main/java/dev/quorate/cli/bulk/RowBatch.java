@@ -429,7 +429,7 @@ final class RowBatch {
                 listener.warn(
                         longest.origin(),
                         "values expire earlier than their rows say, because the bucket "
-                                + target.bucket().name() + " has a default TTL or a longest life");
+                                + target.bucket().name() + " has a default TTL or a maximum TTL");
             }
         }
     }

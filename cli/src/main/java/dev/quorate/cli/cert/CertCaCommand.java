@@ -69,7 +69,7 @@ final class CertCaCommand extends CertCommand {
             if (all.trusted().size() > 1) {
                 confirmation.ask(
                         terminal(),
-                        "The old authorities leave " + removeOld
+                        "The old CAs leave " + removeOld
                                 + ". Nodes with that file refuse the certificates that they issued.");
             }
             replace(file, all.withoutOthers());

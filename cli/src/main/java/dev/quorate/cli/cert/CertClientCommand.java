@@ -55,7 +55,7 @@ final class CertClientCommand extends CertCommand {
         deliverSecret(credential.pem(), out);
         say("issued " + describe(credential.certificate()));
         if (authority.issuer().getNotAfter().toInstant().isBefore(credential.end())) {
-            say("warning: it ends earlier, with its authority " + describe(authority.issuer()));
+            say("warning: it ends earlier, with its CA " + describe(authority.issuer()));
         }
         return ExitCode.OK;
     }

@@ -22,7 +22,7 @@ abstract class CertCommand extends KvctlCommand {
     final Path authorityFile() {
         if (options().ca().isEmpty() && !Files.exists(Credentials.DEFAULT_CA)) {
             throw CommandFailure.usage(
-                    "no authority is named, and " + Credentials.DEFAULT_CA + " does not exist", "add --ca ca.pem");
+                    "no CA is named, and " + Credentials.DEFAULT_CA + " does not exist", "add --ca ca.pem");
         }
         return options().ca().orElse(Credentials.DEFAULT_CA);
     }

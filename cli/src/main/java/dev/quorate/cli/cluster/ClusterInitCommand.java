@@ -143,7 +143,7 @@ public final class ClusterInitCommand extends KvctlCommand {
                 given("--founders", "--out", "--own-hosts", "--insecure") || model != null && family.isEmpty();
         require(
                 !forNodes || !forFiles,
-                "--nodes, --wait, --token-out and a file of 'kvctl cluster family' are for nodes that wait; --founders, --out, --own-hosts, --insecure and a node's configuration are for founding files");
+                "--nodes, --wait, --token-out and a file of 'kvctl cluster family' are for nodes that wait; --founders, --out, --own-hosts, --insecure and a node's configuration are for bootstrap files");
         if (forFiles || !foundWaitingNodes(family.orElse(ByteString.EMPTY), forNodes || hasAuthority())) {
             writeFiles(
                     model == null ? null : FoundingFile.read(model, terminal().environment()));
@@ -192,7 +192,7 @@ public final class ClusterInitCommand extends KvctlCommand {
         Optional<InitClusterResponse> founded =
                 waiting.found(request, patience != null ? patience : nodes == 0 ? WAIT : WAIT_FOR_NUMBER, expected);
         if (founded.isEmpty()) {
-            say("no node at " + endpoints.get(0) + " waits for a cluster, so this writes founding files");
+            say("no node at " + endpoints.get(0) + " waits for a cluster, so this writes bootstrap files");
             return false;
         }
         boolean hasToken = founded.get().getAdminCreated();
@@ -200,7 +200,7 @@ public final class ClusterInitCommand extends KvctlCommand {
             tokenFile.writeSecret(token.text() + "\n");
             say("wrote the token of the user 'admin' to " + tokenFile);
         } else if (tokenFile != null) {
-            say(tokenFile + " was not written: only a cluster with your own authority begins with a token");
+            say(tokenFile + " was not written: only a cluster with your own CA begins with a token");
         }
         report(founded.get(), token, hasToken && tokenFile == null);
         boolean refused = waiting.awaitService();
@@ -247,7 +247,7 @@ public final class ClusterInitCommand extends KvctlCommand {
         }
         terminal().out().flush();
 
-        say("founded cluster " + cluster.getName() + " ("
+        say("bootstrapped cluster " + cluster.getName() + " ("
                 + cluster.getClusterId().substring(0, SHORT_ID) + "): " + counted(cluster.getNodesCount(), "node")
                 + ", " + counted(cluster.getReplicas(), "replica") + ", " + counted(cluster.getSlots(), "slot"));
         if (cluster.getReplicas() < cluster.getWantedReplicas()) {

@@ -72,7 +72,7 @@ final class ClusterSecureCommand extends KvctlCommand {
         if (!report.plaintextPeers().isEmpty()) {
             throw CommandFailure.precondition(
                     "nodes still connect in plaintext from " + report.plaintextPeers() + "; nothing was changed",
-                    "give them TLS; a linked cluster also needs this one's authority: kvctl link add --link-ca");
+                    "give them TLS; a linked cluster also needs this one's CA: kvctl link add --link-ca");
         }
         if (yes) {
             return;

@@ -77,9 +77,9 @@ final class FoundingFiles {
         for (int number = 1; number <= addresses.size(); number++) {
             files.put(
                     folder.resolve("kvnode-n" + number + ".yaml"),
-                    ByteString.copyFromUtf8(
-                            "# Founding node n" + number + " of cluster " + wish.name + ".\nnode: n" + number + "\n"
-                                    + shared + "\n# A secret. Nodes need it to join.\njoinToken: \"" + token + "\"\n"));
+                    ByteString.copyFromUtf8("# Bootstrap file of node n" + number + " of cluster " + wish.name
+                            + ".\nnode: n" + number + "\n" + shared
+                            + "\n# A secret. Nodes need it to join.\njoinToken: \"" + token + "\"\n"));
         }
         files.put(folder.resolve("kvnode-join.yaml"), ByteString.copyFromUtf8(joining(token, family, addresses)));
         family.dictionaries().forEach((file, content) -> files.put(folder.resolve(file), content));
@@ -97,7 +97,7 @@ final class FoundingFiles {
         if (family.replicasOfDefault() < owners) {
             output.say("warning: the bucket 'default' has " + family.replicasOfDefault() + " replicas, not " + owners
                     + ". To change that, list {name: default, id: 1, n: " + owners
-                    + "} under 'buckets' in each founding file before the first start");
+                    + "} under 'buckets' in each bootstrap file before the first start");
         }
         report(clusterId, clusterNumber, new ArrayList<>(files.keySet()), addresses);
         if (model != null) {
@@ -118,7 +118,7 @@ final class FoundingFiles {
                 throw CommandFailure.usage(
                         address
                                 + " can be reached by other machines, and connections are neither encrypted nor authenticated",
-                        "found the cluster with TLS, as 'kvctl cluster init --help' shows; or add --insecure to accept that");
+                        "bootstrap the cluster with TLS, as 'kvctl cluster init --help' shows; or add --insecure to accept that");
             }
         }
     }
@@ -146,7 +146,7 @@ final class FoundingFiles {
                 clusterId, clusterNumber, wish.name, family.hashSeed(), family.clusterKey(), wish.replicas, wish.slots);
         StringBuilder yaml =
                 new StringBuilder(head + storageAndSecurity(family) + family.recordsYaml(owners(addresses)));
-        yaml.append("# All founding nodes, with the same labels in each of their files.\nmembers:\n");
+        yaml.append("# All first members, with the same labels in each of their files.\nmembers:\n");
         for (int number = 1; number <= addresses.size(); number++) {
             Endpoint client = addresses.get(number - 1);
             String host = wish.ownHosts ? ", host: h" + number : "";
@@ -204,7 +204,7 @@ final class FoundingFiles {
                 "the file does not show what 'kvctl bucket' has changed in the other cluster: compare 'kvctl bucket ls' in"
                         + " both before you link them, and add missing buckets with 'kvctl bucket create NAME --id ID'");
         if (!family.dictionaries().isEmpty()) {
-            output.say("each founding node needs the .dict files beside its configuration");
+            output.say("each node needs the .dict files beside its bootstrap file");
         }
         output.say(
                 "then run 'kvctl cluster upgrade' in each older cluster, add all links of the new one, and in each other one: kvctl link add "

@@ -203,6 +203,6 @@ final class SettingsSection {
     private static CommandFailure invalid(String what) {
         return CommandFailure.usage(
                 what + "; nothing was written",
-                "use the configuration of a founding node, such as kvnode-n1.yaml, with the files that it names");
+                "use the bootstrap file of a node, such as kvnode-n1.yaml, with the files that it names");
     }
 }

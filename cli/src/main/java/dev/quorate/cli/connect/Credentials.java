@@ -77,7 +77,7 @@ public final class Credentials {
     private Credentials(@Nullable Path ca, boolean guessed, User user, @Nullable Path cacheFolder) {
         CommandFailure.require(user.certificate != null || user.key == null, "--certificate-key needs --certificate");
         if (ca == null && user.certificate != null) {
-            throw CommandFailure.usage("a certificate needs TLS", "name the cluster's authority with --ca FILE");
+            throw CommandFailure.usage("a certificate needs TLS", "name the cluster's CA with --ca FILE");
         }
         this.ca = ca;
         this.guessed = guessed;
@@ -189,7 +189,7 @@ public final class Credentials {
         if (ca == null && !Token.maySendInPlaintext(endpoint.host())) {
             throw CommandFailure.usage(
                     "the token would travel to " + endpoint + " without encryption; nothing was sent",
-                    "name the cluster's authority with --ca FILE, or leave out the token");
+                    "name the cluster's CA with --ca FILE, or leave out the token");
         }
         Metadata headers = new Metadata();
         token.addTo(headers);

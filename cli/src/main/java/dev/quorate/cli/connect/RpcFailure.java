@@ -264,12 +264,12 @@ final class RpcFailure extends Exception {
     private static RpcFailure handshake(Endpoint endpoint, TlsFailure tls, StatusRuntimeException e) {
         String nextStep = switch (tls.kind()) {
             case TLS_REQUIRED ->
-                "name the cluster's authority with --ca FILE or KVCTL_CA; on a node, sudo lets kvctl read "
+                "name the cluster's CA with --ca FILE or KVCTL_CA; on a node, sudo lets kvctl read "
                         + Credentials.DEFAULT_CA;
             case NODE_WITHOUT_TLS ->
                 "accept plaintext with --ca none, and no token or certificate; or give the node a tls setting";
             case NODE_CERTIFICATE ->
-                "check that --ca is this cluster's authority, and use an address that the node advertises";
+                "check that --ca is this cluster's CA, and use an address that the node advertises";
             case REFUSED -> "check that --ca and --certificate belong to this cluster; the node's log has the cause";
         };
         RpcFailure failure = notConnected(endpoint, "connect: " + tls.text(), nextStep, e);

@@ -111,7 +111,7 @@ public final class DevStatusCommand extends DevCommand {
             ClusterFile file = folder.read().orElse(null);
             if (file == null) {
                 sound = false;
-                say("cluster " + name + " does not exist; 'kvctl dev up' founds it anew");
+                say("cluster " + name + " does not exist; 'kvctl dev up' bootstraps it anew");
                 continue;
             }
             LocalCluster cluster = LocalCluster.existing(folder, file, launcher(), this::say);

@@ -201,7 +201,7 @@ public final class KubernetesApi {
                     "no answer from the API server " + server + ": "
                             + (cause instanceof ConnectException ? "cannot connect" : String.valueOf(cause)),
                     cause instanceof SSLException
-                            ? "check that " + account.resolve("ca.crt") + " is the authority of that server"
+                            ? "check that " + account.resolve("ca.crt") + " is the CA of that server"
                             : null,
                     e);
         } finally {

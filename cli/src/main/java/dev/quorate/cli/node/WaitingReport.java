@@ -46,7 +46,7 @@ record WaitingReport(List<WaitingData> waiting, Instant countedAt) {
         return switch (data.getCause()) {
             case WAIT_CAUSE_COLLECTION -> " of expired or deleted keys, which wait for their collection";
             case WAIT_CAUSE_CHANGE_FEED -> " of expired or deleted keys, which stay for the retention of a change feed";
-            case WAIT_CAUSE_LONGEST_LIFE -> " of expired or deleted keys, which stay for their bucket's longest life";
+            case WAIT_CAUSE_LONGEST_LIFE -> " of expired or deleted keys, which stay for their bucket's maximum TTL";
             case WAIT_CAUSE_SWEEP -> " of dropped buckets, which it has yet to sweep";
             case WAIT_CAUSE_PURGE -> " of slots that have moved away, which stay for transfer.purgeDelay";
             case WAIT_CAUSE_UNSPECIFIED, UNRECOGNIZED -> ", which it has yet to remove";

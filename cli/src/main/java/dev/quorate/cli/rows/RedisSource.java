@@ -249,7 +249,7 @@ public final class RedisSource {
                 ExitCode.FAILURE,
                 message,
                 e instanceof JedisConnectionException
-                        ? "check the address; a server with TLS needs rediss:, and --from-ca if it has its own authority"
+                        ? "check the address; a server with TLS needs rediss:, and --from-ca if it has its own CA"
                         : null);
     }
 

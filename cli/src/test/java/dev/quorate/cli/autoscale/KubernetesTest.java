@@ -178,7 +178,7 @@ class KubernetesTest {
                         "answered 403 to PATCH",
                         "get and patch on statefulsets/scale",
                         "answered 401 to GET",
-                        "ca.crt is the authority");
+                        "ca.crt is the CA");
         assertThat(controller.metrics().page())
                 .contains("\nquorate_autoscale_errors_total 3\n", "\nquorate_machines 3\n");
 

@@ -88,8 +88,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (failure instanceof SSLException || failure.getCause() instanceof SSLException) {
             // The exception quotes the client's bytes, which may be a password in plaintext.
             services.refusals()
-                    .record(new Refusal(
-                            Refusal.Kind.MALFORMED, "TLS failed; clients need rediss:// and the authority", ""));
+                    .record(new Refusal(Refusal.Kind.MALFORMED, "TLS failed; clients need rediss:// and the CA", ""));
         } else if (!(failure instanceof IOException)) {
             services.refusals()
                     .record(new Refusal(Refusal.Kind.FAILED, failure.getClass().getName() + " in a connection", ""));

@@ -168,7 +168,7 @@ final class Failures {
         TlsFailure tls = TlsFailure.of(status);
         if (tls != null) {
             return switch (tls.kind()) {
-                case TLS_REQUIRED -> tls.text() + ": name its authority with ca(...)";
+                case TLS_REQUIRED -> tls.text() + ": name its CA with ca(...)";
                 case NODE_WITHOUT_TLS -> tls.text() + ": leave out ca(...), or give the node a tls setting";
                 case NODE_CERTIFICATE, REFUSED -> tls.text();
             };

@@ -56,7 +56,7 @@ public final class PemFiles {
             factory.init(store);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot use " + file + " as an authority: " + e.getMessage(), e);
+            throw new IOException("cannot use " + file + " as a CA: " + e.getMessage(), e);
         }
     }
 

@@ -44,7 +44,7 @@ public record TlsFailure(Kind kind, String text) {
                         Kind.NODE_CERTIFICATE,
                         message.startsWith("No ") && (message.contains("matching") || message.contains("names present"))
                                 ? "the node's certificate is not for this host (" + message + ")"
-                                : "the node's certificate is not signed by the given authority");
+                                : "the node's certificate is not signed by the given CA");
             } else if (cause instanceof SSLException && found == null) {
                 found = new TlsFailure(
                         Kind.REFUSED,

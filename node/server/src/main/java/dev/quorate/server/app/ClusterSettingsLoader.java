@@ -52,8 +52,8 @@ final class ClusterSettingsLoader {
                 : JoinedFile.SETTINGS.read(directory, ClusterSettings::decode);
         if (known.isEmpty() && Files.exists(directory.resolve(IdentityFile.NAME))) {
             throw new IdentityException(
-                    directory + " has the data of a founding node, and the configuration has 'join':"
-                            + " start it with its founding file, or set storage.dir to an empty directory. If it never had a founding file, its file '"
+                    directory + " has the data of a node with a bootstrap file, and the configuration has 'join':"
+                            + " start it with its bootstrap file, or set storage.dir to an empty directory. If it never had a bootstrap file, its file '"
                             + JoinedFile.SETTINGS.fileName() + "' is lost: " + DamageAdvice.START_EMPTY);
         }
         if (known.isPresent()) {

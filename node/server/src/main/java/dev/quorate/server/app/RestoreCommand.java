@@ -165,7 +165,7 @@ final class RestoreCommand extends CommandBase {
         }
         NodeSettings settings = Kvnode.settings(configFile, stderr());
         if (!(settings.origin() instanceof NodeSettings.Joining joining)) {
-            throw new ConfigException(List.of(configFile + " is a founding file, which names the former cluster."
+            throw new ConfigException(List.of(configFile + " is a bootstrap file, which names the former cluster."
                     + " Nothing was written. Next: give the node a configuration with 'join', whose seeds are "
                     + seeds(cluster)));
         }

@@ -46,7 +46,7 @@ final class RingLog {
         if (watchesFoundingFile && ring.servingWidth() > 1) {
             watchesFoundingFile = false;
             LOG.warn(
-                    "the cluster has {} replicas, and the founding file of {} has one: never start it from this file with an empty storage.dir, because it could report keys as absent. After the loss of its disk, start it with 'join'",
+                    "the cluster has {} replicas, and the bootstrap file of {} has one: never start it from this file with an empty storage.dir, because it could report keys as absent. After the loss of its disk, start it with 'join'",
                     ring.servingWidth(),
                     self);
         }
@@ -64,7 +64,7 @@ final class RingLog {
                         bucket.id());
             } else if (!catalog.buckets().contains(bucket.withDictionary(Bytes.EMPTY))) {
                 LOG.info(
-                        "bucket {} differs from the configuration; the ring counts (see 'kvctl bucket ls'). Leave the file as it is: all founding nodes need the same",
+                        "bucket {} differs from the configuration; the ring counts (see 'kvctl bucket ls'). Leave the file as it is: all bootstrap files need the same",
                         bucket.name());
             }
         }

@@ -98,7 +98,7 @@ final class RunOptions {
         }
         if (settings.origin() instanceof NodeSettings.Founding && (!seeds.isEmpty() || advertise != null)) {
             throw new ConfigException(
-                    List.of(file + " is a founding file, which lists its members: leave out --seeds and --advertise"));
+                    List.of(file + " is a bootstrap file, which lists its members: leave out --seeds and --advertise"));
         }
         return settings;
     }

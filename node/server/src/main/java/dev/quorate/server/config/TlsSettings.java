@@ -37,7 +37,7 @@ public record TlsSettings(Path ca, List<String> names, Optional<GivenCertificate
         section.end();
         boolean own = certificate.isPresent() || key.isPresent() || !nodes.isEmpty();
         if (ca.isEmpty() && (own || !names.isEmpty() || root.has("tls"))) {
-            section.problem("ca", "tls.ca is missing: name the file of the authority (kvctl cert ca creates one)");
+            section.problem("ca", "tls.ca is missing: name the file of the CA (kvctl cert ca creates one)");
         }
         if (!own) {
             return ca.map(file -> new TlsSettings(file, names, Optional.empty()));

@@ -127,7 +127,7 @@ final class CertificateFiles {
         } catch (CertificateException refused) {
             throw new PemException(
                     file + " is not accepted by " + tls.ca() + " (" + Handshakes.innermost(refused)
-                            + "): it must come from that authority, be followed by any intermediate certificates,"
+                            + "): it must come from that CA, be followed by any intermediate certificates,"
                             + " and allow both serverAuth and clientAuth",
                     refused);
         }

@@ -65,10 +65,10 @@ final class CurrentTls {
     /** An unrelated authority would cut off all clients and peers, unless the certificate in use has ended anyway. */
     private void adopt(NodeCertificate changed) {
         if (!changed.isRelatedTo(contexts.own, time.instant()) && time.instant().isBefore(contexts.own.end())) {
-            throw new IllegalArgumentException("tls.ca now holds an unrelated authority, "
+            throw new IllegalArgumentException("tls.ca now holds an unrelated CA, "
                     + changed.anchor().getSubjectX500Principal()
                     + ", which would cut off clients and other nodes. Put the former file back before the next restart,"
-                    + " which would adopt this one. To change the authority, see docs/operate/security.md");
+                    + " which would adopt this one. To change the CA, see docs/operate/security.md");
         }
         present(changed);
         logRemarks();

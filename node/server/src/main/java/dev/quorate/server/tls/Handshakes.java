@@ -84,6 +84,6 @@ public final class Handshakes {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             message = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         }
-        return message.contains("unable to find valid certification path") ? "it is from another authority" : message;
+        return message.contains("unable to find valid certification path") ? "it is from another CA" : message;
     }
 }

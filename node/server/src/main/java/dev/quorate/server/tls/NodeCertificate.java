@@ -56,7 +56,7 @@ record NodeCertificate(Authority authority, X509Certificate anchor, Credential c
     List<String> warnings(Instant now) {
         List<String> warnings = new ArrayList<>();
         if (Validity.of(anchor).endsSoon(now)) {
-            warnings.add("the authority in tls.ca " + Validity.of(anchor).ending(now)
+            warnings.add("the CA in tls.ca " + Validity.of(anchor).ending(now)
                     + (isSelfIssued()
                             ? ": add a new one with kvctl cert ca --add-to"
                             : ": add the successor of " + anchor.getSubjectX500Principal()
@@ -76,7 +76,7 @@ record NodeCertificate(Authority authority, X509Certificate anchor, Credential c
     List<String> remarks(Instant now) {
         List<String> remarks = new ArrayList<>();
         for (X509Certificate each : authority.trusted()) {
-            String which = "the authority " + each.getSubjectX500Principal() + " in tls.ca ";
+            String which = "the CA " + each.getSubjectX500Principal() + " in tls.ca ";
             if (Validity.of(each).hasEnded(now)) {
                 remarks.add(which + Validity.of(each).ending(now) + ", and admits nobody: remove it");
             } else if (!ofMembers().trustsKeyOf(each)) {

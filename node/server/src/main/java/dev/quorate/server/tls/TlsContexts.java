@@ -74,7 +74,7 @@ final class TlsContexts {
     }
 
     static Authority authorityOf(ClusterLink link) throws PemException {
-        String source = "the authority of link " + link.name();
+        String source = "the CA of link " + link.name();
         return Authority.of(source, Pem.parse(source, link.authority().unsafeArray()));
     }
 

@@ -46,7 +46,7 @@ final class Trust extends X509ExtendedTrustManager {
     private void checkNode(X509Certificate[] chain, Instant now) throws CertificateException {
         authority.trustManagerAt(now).checkServerTrusted(chain, ANY_KEY_EXCHANGE);
         if (!authority.vouchesFor(List.of(chain), now)) {
-            throw new CertificateException("its authority has expired, or it does not allow clientAuth");
+            throw new CertificateException("its CA has expired, or it does not allow clientAuth");
         }
         Subject subject = Subject.of(chain[0]);
         if (!isNode.test(List.of(chain), now)) {

@@ -210,7 +210,7 @@ class RestoreCommandTest {
         Path file = Files.writeString(folder.resolve("kvnode.yaml"), foundingFile);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         assertThat(restore(1, plan, part(1), "--config", file)).isEqualTo(Kvnode.EXIT_USAGE);
-        assertThat(printed.toString()).contains("is a founding file");
+        assertThat(printed.toString()).contains("is a bootstrap file");
 
         Path live = original.resolve("n1/data");
         var before = FileTree.sizes(live);

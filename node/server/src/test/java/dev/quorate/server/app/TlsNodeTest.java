@@ -102,7 +102,7 @@ class TlsNodeTest {
                         .getCluster(GetClusterRequest.getDefaultInstance())
                         .getMembers(1)
                         .getUnreachableBecause())
-                .contains("shows a certificate that this node does not accept (it is from another authority)"));
+                .contains("shows a certificate that this node does not accept (it is from another CA)"));
         assertThatThrownBy(() -> secure(admin)).hasMessageContaining("n2 is unreachable");
     }
 

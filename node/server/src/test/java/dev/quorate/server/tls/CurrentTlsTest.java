@@ -180,7 +180,7 @@ class CurrentTlsTest {
         give(authority.issueNode(List.of("a.web.test", "127.0.0.2"), now));
         assertRefused(GIVEN, "tls.nodes allows only *.db.test");
         give(Authority.create(now).issueNode(List.of("a.db.test", "127.0.0.2"), now));
-        assertRefused(GIVEN, "it is from another authority");
+        assertRefused(GIVEN, "it is from another CA");
         write(folder.resolve("tls.key"), node().pem());
         assertRefused(GIVEN, "does not belong to");
         assertRefused("{ca: ca.crt}", "ca.crt holds no private key");
@@ -252,7 +252,7 @@ class CurrentTlsTest {
         for (CurrentTls tls : both) {
             tls.look();
             assertThat(authority.issued(presented(tls))).isTrue();
-            assertThat(tls.warnings()).singleElement().asString().contains("unrelated authority");
+            assertThat(tls.warnings()).singleElement().asString().contains("unrelated CA");
         }
         assertThat(other.issued(presented(open(OWN)))).as("after a restart").isTrue();
     }
@@ -285,7 +285,7 @@ class CurrentTlsTest {
         assertThat(TransportSecurity.check(settings(GIVEN)))
                 .singleElement()
                 .asString()
-                .contains("authority in tls.ca expires at");
+                .contains("CA in tls.ca expires at");
         now = now.plus(Duration.ofDays(3));
         assertRefused(GIVEN, "ca.crt expired at");
     }
