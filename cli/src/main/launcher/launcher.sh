@@ -3,6 +3,8 @@
 
 # As in a checkout. For an installed package, installed.sh of the module distribution sets others.
 launcher_state="$home/target/launcher"
+# The file that the job for class archives reads.
+launcher_file="$home/cli/src/main/launcher/launcher.sh"
 # Where class archives for all users may be.
 shared_state=$launcher_state
 cli_jars="$home/cli/target"
@@ -99,6 +101,18 @@ find_java() {
     esac
 }
 
+# From Java 25 on, the class archive is an AOT cache. It has the classes already linked, and the profiles of the methods that were hot in the recording, so
+# the JVM can optimise those without watching them first.
+has_aot_cache() {
+    [ "$java_version" -ge 25 ]
+}
+
+# $1 kvctl or kvnode. Sets archive_name.
+name_archive() {
+    archive_name=$1-$java_identity.jsa
+    ! has_aot_cache || archive_name=$1-$java_identity.aot
+}
+
 # Exit code 0 if nothing is built, or a source has changed since.
 build_is_old() {
     [ -f "$launcher_state/built" ] || return 0
@@ -193,7 +207,7 @@ build() {
         # From before the build: a source that is saved while it runs is newer.
         : >"$launcher_state/building"
         run_maven
-        [ -n "$only_tools" ] || rm -f "$launcher_state"/*.jsa "$launcher_state"/*.jsa.classpath "$launcher_state"/*.off
+        [ -n "$only_tools" ] || rm -f "$launcher_state"/*.jsa "$launcher_state"/*.aot "$launcher_state"/*.classpath "$launcher_state"/*.off
         mv "$launcher_state/building" "$launcher_state/built"
     fi
     release_lock
@@ -260,8 +274,9 @@ class_path() {
         for jar in "$server_jars"/quorate-server-*.jar; do :; done
         find_jars "$jar" "$server_jars/kvnode.classpath" || return 1
     fi
-    find_archive "$launcher_state/$1-$java_identity.jsa"
-    [ -n "$archive" ] || find_archive "$shared_state/$1-$java_identity.jsa"
+    name_archive "$1"
+    find_archive "$launcher_state/$archive_name"
+    [ -n "$archive" ] || find_archive "$shared_state/$archive_name"
 }
 
 # Sets archive to $1 if the JVM would take it: it wants jars of the same names and times as when the archive was made. One that it refuses is slower than
@@ -273,6 +288,23 @@ find_archive() {
     [ "$recorded" != "$classpath" ] || archive=$1
 }
 
+# Sets archive_option to the option that names the archive, or to nothing. Call when flags is complete.
+choose_archive_option() {
+    archive_option=${archive:+-XX:SharedArchiveFile=$archive}
+    [ -n "$archive" ] && has_aot_cache || return 0
+    archive_option=-XX:AOTCache=$archive
+    for option in $flags ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}; do
+        case $option in
+        # The JVM does not start with a cache beside these, and a file of options may have them.
+        -Xshare:* | -XX:Shared* | -XX:DumpLoadedClassList=* | -XX:*Archive* | -XX:AOTCache* | -XX:AOTConfiguration=* | -XX:AOTMode=[cr]* | @* | -XX:Flags=* | -XX:VMOptionsFile=*)
+            archive_option= ;;
+        # With these it refuses the cache, and then does without the archive of the JDK's own classes too.
+        -XX:+UseZGC | -XX:-UseCompressedOops | -XX:-UseCompactObjectHeaders | -javaagent:* | -agentlib:jdwp*)
+            archive_option= ;;
+        esac
+    done
+}
+
 # $1 kvctl or kvnode. Exit code 0 if it has no class archive that fits, and no attempt to make one has failed.
 archive_is_missing() {
     class_path "$1" && [ -z "$archive" ] || return 1
@@ -282,17 +314,25 @@ archive_is_missing() {
 
 # $1 the file that a failed attempt has left. At its low priority, an attempt can fail only because the machine was busy.
 may_try_again() {
+    is_an_hour_old "$1"
+}
+
+is_an_hour_old() {
     [ -n "$(find "$1" -mmin +60 2>/dev/null)" ]
 }
 
 # A checkout needs new class archives after every change, and they take longer to make than most commands run. So this command starts without, and leaves
 # them to a detached process at the lowest priority. That process keeps none of the caller's streams open, and has a lock of its own: no build waits for it.
 provide_archives() {
-    [ -w "$launcher_state" ] || return 0
-    job='home=$1 program=$2; . "$home/cli/src/main/launcher/launcher.sh"; find_java; make_archives "$3"'
+    start_archive_job
+}
+
+start_archive_job() {
+    mkdir -p "$launcher_state" 2>/dev/null && [ -w "$launcher_state" ] || return 0
+    job='home=$1 program=$2; . "$3"; find_java; make_archives "$4"'
     (
         trap '' HUP
-        cd "$launcher_state" && JAVA_HOME=$java_home nice -n 19 sh -euc "$job" quorate-class-archives "$home" "$program" $$ &
+        cd "$launcher_state" && JAVA_HOME=$java_home nice -n 19 sh -euc "$job" quorate-class-archives "$home" "$program" "$launcher_file" $$ &
     ) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
 }
 
@@ -326,9 +366,9 @@ make_archive() {
     if (record "$1" "$target.recording") >"$target.log" 2>&1 && [ -s "$target.recording" ]; then
         touch -r "$target.jars" "$target.recording"
         chmod a+r "$target.recording"
-        rm -f "$target.jsa"
-        printf '%s\n' "$classpath" >"$target.jsa.classpath"
-        mv "$target.recording" "$target.jsa"
+        rm -f "$launcher_state/$archive_name"
+        printf '%s\n' "$classpath" >"$launcher_state/$archive_name.classpath"
+        mv "$target.recording" "$launcher_state/$archive_name"
     elif class_path "$1" && [ ! "$newest" -nt "$target.jars" ]; then
         : >"$target.off"
         echo "$program: $1 starts slower, because its class archive could not be made: see $target.log" >&2
@@ -336,8 +376,7 @@ make_archive() {
     rm -f "$target.recording" "$target.jars"
 }
 
-# Makes the class archive $2 for $1 (kvctl or kvnode), from a list of the classes that the program loads at work. With -XX:ArchiveClassesAtExit, Java 17
-# would leave out those of old compilers, such as picocli's.
+# Makes the class archive $2 for $1 (kvctl or kvnode), from a recording of the program at work.
 record() {
     # The sample nodes would take these settings, the data directory too.
     for variable in $(env | sed -n 's/^\(QUORATE_[A-Za-z0-9_]*\)=.*/\1/p'); do
@@ -358,15 +397,20 @@ record() {
     trap 'rm -rf "$sample"' EXIT
     trap 'exit 130' INT
     trap 'exit 143' TERM
-    made=1
-    if "$java" $flags -XX:DumpLoadedClassList="$sample/classes" -cp "$classpath" "$recording" "$sample"; then
+    if has_aot_cache; then
+        # The log says why an attempt has failed.
+        flags="$flags -Xlog:aot*=error:stderr"
+        "$java" $flags -XX:AOTMode=record -XX:AOTConfiguration="$sample/profiles" -cp "$classpath" "$recording" "$sample" profiles || return 1
+        # With the same options, since a cache fits only one set of opened modules and one size of object headers.
+        "$java" $flags -XX:AOTMode=create -XX:AOTConfiguration="$sample/profiles" -XX:AOTCache="$2" -cp "$classpath" || return 1
+    else
+        # With -XX:ArchiveClassesAtExit, Java 17 would leave out the classes of old compilers, such as picocli's.
+        "$java" $flags -XX:DumpLoadedClassList="$sample/classes" -cp "$classpath" "$recording" "$sample" || return 1
         flags=
         version_flags
         # Only G1 writes objects into an archive. The other collectors can read them.
-        ! "$java" $flags -XX:+UseG1GC -Xshare:dump -XX:SharedClassListFile="$sample/classes" -XX:SharedArchiveFile="$2" -cp "$classpath" ||
-            made=0
+        "$java" $flags -XX:+UseG1GC -Xshare:dump -XX:SharedClassListFile="$sample/classes" -XX:SharedArchiveFile="$2" -cp "$classpath" || return 1
     fi
-    return "$made"
 }
 
 # Sets flags.
@@ -388,7 +432,7 @@ version_flags() {
     # Without the second, System.console() exists without a terminal too.
     [ "$java_version" -lt 22 ] || flags="$flags --enable-native-access=ALL-UNNAMED -Djdk.console=java.base"
     [ "$java_version" -lt 23 ] || flags="$flags --sun-misc-unsafe-memory-access=allow"
-    [ "$java_version" -lt 24 ] || flags="$flags -Xlog:cds=off:stderr -Xlog:aot=off:stderr"
+    [ "$java_version" -lt 24 ] || flags="$flags -Xlog:cds*=off:stderr -Xlog:aot*=off:stderr"
 }
 
 # After a change of the workload, the JVM's compilers are busy for many seconds, on cores that the event loop needs for clients. With less inlining they have
@@ -422,6 +466,8 @@ kvnode_flags() {
         done <"$options"
     fi
     version_flags
+    # A header has 8 bytes in place of 12, and most objects of a node are small.
+    [ "$java_version" -lt 25 ] || flags="$flags -XX:+UseCompactObjectHeaders"
     modest_compilers
     # A node runs well over a thousand hot methods, none of which dominates. Copying fewer of them into their callers shortens its slow start.
     # Of two values for InlineSmallCode, the JVM takes the last.
@@ -602,7 +648,7 @@ add_own_flags() {
 
 kvnode_main=dev.quorate.server.app.Kvnode
 
-# $1 auto (build what is old) or never. Sets classpath and archive.
+# $1 auto (build what is old), wait (also wait for the class archives) or never. Sets classpath and archive.
 prepare() {
     case $home in
     *:*) die "$home has a colon in its name, which separates the entries of a class path" "move it to a folder without a colon" ;;
@@ -614,7 +660,7 @@ prepare() {
         ! build_is_old || build
     fi
     class_path "$program" || die "nothing is built in $home: there is no $entry" "./mvnw -DskipTests package"
-    if [ "$1" != never ] && [ -n "$measures" ]; then
+    if [ "$1" = wait ] || { [ "$1" != never ] && [ -n "$measures" ]; }; then
         await_archives
     elif [ "$1" != never ] && [ -z "$archive" ] && archive_is_missing "$program"; then
         provide_archives

@@ -2,6 +2,7 @@
 
 package="${home%/*}"
 . "$package/lib/launcher.sh"
+launcher_file="$package/lib/installed.sh"
 cli_jars="$package/lib"
 tools_jars="$package/lib"
 server_jars="$package/lib"
@@ -13,14 +14,20 @@ build_is_old() {
     return 1
 }
 
-# A package makes its class archives once, and the command waits for them: an installation or the build of an image ends with its command.
+# A package makes its class archives once, and the command waits for them: an installation or the build of an image ends with its command. AOT caches
+# take too long for that, so a command waits for them only with KVCTL_BUILD=wait.
 provide_archives() {
-    make_archives
-    class_path "$program"
+    if has_aot_cache; then
+        start_archive_job
+    else
+        make_archives
+        class_path "$program"
+    fi
 }
 
+# No command is to wait twice for an attempt that fails.
 may_try_again() {
-    return 1
+    has_aot_cache && is_an_hour_old "$1"
 }
 
 # Users keep class archives in their cache folder, below the path of the package. Archives are code: none is taken from the folder of another user, whose HOME

@@ -34,11 +34,11 @@ final class CheckoutLauncherTest {
             """;
 
     private static final String JAVA = """
-            case " $* " in *" -Xshare:dump "*)
+            case " $* " in *" -Xshare:dump "* | *" -XX:AOTMode=create "*)
                 : >"$CHECKOUT/dumping"
                 while [ -e "$CHECKOUT/hold" ]; do sleep 0.1; done
                 [ ! -e "$CHECKOUT/broken" ] || exit 1
-                for a; do case $a in -XX:SharedArchiveFile=*) echo classes >"${a#*=}" ;; esac; done ;;
+                for a; do case $a in -XX:SharedArchiveFile=* | -XX:AOTCache=*) echo classes >"${a#*=}" ;; esac; done ;;
             esac
             echo "$*"
             """;
@@ -46,7 +46,7 @@ final class CheckoutLauncherTest {
     /** The job neither waits for its caller nor runs at a low priority here. */
     private static final String NICE = """
             shift 2
-            "$1" "$2" "$3" "$4" "$5" "$6" ''
+            "$1" "$2" "$3" "$4" "$5" "$6" "$7" ''
             echo >>"$CHECKOUT/ended"
             """;
 
@@ -83,6 +83,24 @@ final class CheckoutLauncherTest {
 
         assertThat(kvctl("get")).contains(ARCHIVE + home + "/target/launcher/kvctl-17.jsa");
         assertThat(home.resolve("target/launcher/kvnode-17.jsa")).exists();
+    }
+
+    @Test
+    void fromJava25OnTheJobMakesAotCachesWhichABuildRemoves() throws Exception {
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+        Files.createFile(home.resolve("hold"));
+        assertThat(kvctlWithJob("get")).doesNotContain("AOTCache");
+        letTheJobsEnd();
+
+        assertThat(kvctl("get"))
+                .contains("-XX:AOTCache=" + home + "/target/launcher/kvctl-25.aot")
+                .doesNotContain(ARCHIVE);
+        assertThat(home.resolve("target/launcher/kvnode-25.aot")).exists();
+
+        Files.createFile(home.resolve("hold"));
+        Files.delete(home.resolve("target/launcher/built"));
+        assertThat(kvctlWithJob("get")).contains("building").doesNotContain("AOTCache");
+        assertThat(home.resolve("target/launcher/kvnode-25.aot")).doesNotExist();
     }
 
     @Test

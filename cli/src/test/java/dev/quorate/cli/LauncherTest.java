@@ -1,6 +1,7 @@
 package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.cli.program.InvokingMain;
@@ -261,7 +262,7 @@ class LauncherTest {
                             + library);
         }
         String find =
-                "launcher_state=$home; java_identity=17; class_path kvctl && echo \"$classpath\" || echo \"no $entry\"";
+                "launcher_state=$home; java_version=17 java_identity=17; class_path kvctl && echo \"$classpath\" || echo \"no $entry\"";
         assertThat(launcher(moved, Map.of(), find).output())
                 .isEqualTo(moved + "/cli/target/quorate-cli-1.jar:" + moved + "/proto/target/quorate-proto-1.jar:"
                         + moved + "/node/core/target/quorate-core-1.jar:" + library + "\n");
@@ -290,6 +291,10 @@ class LauncherTest {
                 #!/bin/sh
                 [ -z "${BROKEN-}" ] || case " $* " in *" -Xshare:dump "*) exit 1 ;; esac
                 for a; do case $a in -XX:SharedArchiveFile=*) [ -e "${a#*=}" ] || echo classes >"${a#*=}" ;; esac; done
+                case " $* " in *" -XX:AOTMode=create "*)
+                    while [ -e "$HOME/hold" ]; do sleep 0.1; done
+                    for a; do case $a in -XX:AOTCache=*) echo "$*" >"${a#*=}" ;; esac; done ;;
+                esac
                 printf '%s\\n' "$@"
                 """);
         Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"17.0.15\"\n");
@@ -300,7 +305,8 @@ class LauncherTest {
         Map<String, String> environment = new HashMap<>(
                 Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "HOME", folder.toString(), "XDG_CACHE_HOME", ""));
         for (String variable : variables) {
-            environment.put(variable, "yes");
+            String[] nameAndValue = variable.split("=", 2);
+            environment.put(nameAndValue[0], nameAndValue[1]);
         }
         return sh(environment, command.toString(), "get", "hello");
     }
@@ -401,12 +407,12 @@ class LauncherTest {
     @Test
     void withoutAClassArchiveACommandRunsAllTheSame() throws Exception {
         Path command = installed();
-        Result first = run(command, "BROKEN");
+        Result first = run(command, "BROKEN=yes");
         assertThat(first.exitCode()).isZero();
         assertThat(first.output())
                 .contains("kvctl: kvctl starts slower, because its class archive could not be made: see ")
                 .endsWith("get\nhello\n");
-        assertThat(run(command, "BROKEN").output()).startsWith("-Xmx").endsWith("get\nhello\n");
+        assertThat(run(command, "BROKEN=yes").output()).startsWith("-Xmx").endsWith("get\nhello\n");
     }
 
     @Test
@@ -418,6 +424,80 @@ class LauncherTest {
         assertThat(result.exitCode()).isZero();
         assertThat(result.output()).startsWith("-Xmx").endsWith("get\nhello\n");
         assertThat(lock).exists();
+    }
+
+    private Path installedWithJava25() throws Exception {
+        Path command = installed();
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
+        return command;
+    }
+
+    @Test
+    void fromJava25OnAPackageMakesAotCachesInTheBackground() throws Exception {
+        Path command = installedWithJava25();
+        Path state = Path.of(folder + "/.cache/quorate" + command.getParent());
+        Path hold = Files.createFile(folder.resolve("hold"));
+        try {
+            assertThat(run(command).output()).startsWith("-Xmx").endsWith("get\nhello\n");
+        } finally {
+            Files.delete(hold);
+        }
+
+        await().until(() ->
+                Files.exists(state.resolve("kvnode-25.0.3.aot")) && Files.notExists(state.resolve("archives.lock")));
+
+        assertThat(run(command).output())
+                .startsWith("-XX:AOTCache=" + state + "/kvctl-25.0.3.aot\n")
+                .doesNotContain("SharedArchiveFile");
+        assertThat(state.resolve("kvnode-25.0.3.aot")).content().contains("-XX:+UseCompactObjectHeaders");
+        assertThat(state.resolve("kvnode-25.0.3.log")).content().contains("-XX:AOTMode=record", "\nprofiles\n");
+    }
+
+    /** As the Debian package does when it is installed. */
+    @Test
+    void aCommandWaitsForAotCachesIfAskedAndTakesNoneThatIsOutdated() throws Exception {
+        Path command = installedWithJava25();
+        assertThat(run(command, "KVCTL_BUILD=wait").output()).startsWith(PREPARING + "-XX:AOTCache=");
+        assertThat(run(command, "KVCTL_BUILD=never").output()).startsWith("-XX:AOTCache=");
+
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.4\"\n");
+        assertThat(run(command, "KVCTL_BUILD=never").output()).startsWith("-Xmx");
+
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
+        Files.setLastModifiedTime(
+                command.resolveSibling("../lib/gson.jar"),
+                FileTime.from(Instant.now().plusSeconds(1000)));
+        assertThat(run(command, "KVCTL_BUILD=never").output()).startsWith("-Xmx");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "25, KVNODE_OPTS, -XX:+UseG1GC -Xmx4g, -XX:AOTCache=file",
+        "25, KVNODE_OPTS, -XX:AOTMode=on, -XX:AOTCache=file",
+        "25, KVNODE_OPTS, -XX:+UseZGC, ''",
+        "25, KVNODE_OPTS, -XX:-UseCompactObjectHeaders, ''",
+        "25, KVNODE_OPTS, -Xshare:off, ''",
+        "25, KVNODE_OPTS, -XX:SharedArchiveFile=own.jsa, ''",
+        "25, KVNODE_OPTS, -XX:AOTCacheOutput=own.aot, ''",
+        "25, JAVA_TOOL_OPTIONS, -javaagent:agent.jar, ''",
+        "25, JDK_JAVA_OPTIONS, @options, ''",
+        "24, KVNODE_OPTS, -XX:+UseZGC, -XX:SharedArchiveFile=file"
+    })
+    void anAotCacheIsLeftOutBesideOptionsThatContradictIt(int java, String variable, String options, String chosen)
+            throws Exception {
+        String choose = "archive=file; flags=${KVNODE_OPTS-}; choose_archive_option; echo \"$archive_option\"";
+
+        assertThat(launcher(ROOT, Map.of(variable, options), "java_version=" + java + "; " + choose))
+                .isEqualTo(new Result(0, chosen + "\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24, false", "25, true"})
+    void nodesHaveCompactHeadersFromJava25On(int java, boolean compact) throws Exception {
+        Result result = launcher(ROOT, Map.of(), "java_version=" + java + "; kvnode_flags run; echo $flags");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.output().contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compact);
     }
 
     /** The Debian package has them. */

@@ -23,7 +23,7 @@ public final class Surroundings {
                 "clientFlags",
                 Json.strings(ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         // The path of the class archive does not affect the figures.
-                        .filter(flag -> flag.startsWith("-X") && !flag.startsWith("-XX:SharedArchiveFile"))
+                        .filter(flag -> flag.startsWith("-X") && !flag.matches("-XX:(SharedArchiveFile|AOTCache)=.*"))
                         .toList()));
         json.addProperty("processors", Runtime.getRuntime().availableProcessors());
         json.addProperty(
