@@ -31,10 +31,7 @@ final class SdkMutantsIT {
 
     @TestFactory
     Stream<DynamicTest> go() throws Exception {
-        return caught(Sdk.GO, () -> {
-            Sdk.GO.succeedOrSkip("go mod download", folder, Sdk.GO.sources());
-            return Sdk.GO.sources();
-        });
+        return caught(Sdk.GO, () -> GoMutants.build(SdkMutant.of(Sdk.GO), folder));
     }
 
     @TestFactory

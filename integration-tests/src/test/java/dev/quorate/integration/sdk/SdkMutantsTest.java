@@ -15,4 +15,11 @@ final class SdkMutantsTest {
             assertThat(SdkMutant.of(sdk)).isNotEmpty().allSatisfy(mutant -> mutant.plantedIn(sdk.sources()));
         }
     }
+
+    @Test
+    void eachMutantOfGoLiesInAFunction() throws IOException {
+        List<SdkMutant> mutants = SdkMutant.of(Sdk.GO);
+        assertThat(GoMutants.sourcesWith(mutants))
+                .containsKeys(mutants.stream().map(SdkMutant::file).toArray(String[]::new));
+    }
 }
