@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two projects on one machine: a command in one folder never acts on the cluster of the other. */
 @ExtendWith(DevPorts.class)
-final class TwoFoldersIT {
+final class DevFoldersIT {
     @TempDir
     private Path temporary;
 
