@@ -62,13 +62,11 @@ public record FormerSdks(Path folder, Path suite, Path work) {
 
     /** The drivers of all four languages. */
     SdkDrivers allSdks() throws IOException, InterruptedException {
-        Path classes = javaClasses();
-        return new SdkDrivers()
-                .add(", former SDK", this::sdk)
-                .addJava(", former SDK", () -> JavaDriver.inProcessWith(classes));
+        FormerJavaSdk java = FormerJavaSdk.of(javaClasses());
+        return new SdkDrivers().add(", former SDK", this::sdk).addJava(", former SDK", java::startDriver);
     }
 
-    /** Today's driver with the former SDK for Java. */
+    /** Today's driver with the former SDK for Java, in a process of its own. */
     public DriverProcess javaSdk() throws IOException, InterruptedException {
         return JavaDriver.inProcessWith(javaClasses());
     }

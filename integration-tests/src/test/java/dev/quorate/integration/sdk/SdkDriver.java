@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 
 /** Uses one SDK as the steps of the conformance suite say; {@code integration-tests/sdk-conformance/README.md} has the protocol. */
-interface SdkDriver extends AutoCloseable {
+public interface SdkDriver extends AutoCloseable {
     JsonObject perform(JsonObject step) throws IOException;
 
     /** Its standard error. */
