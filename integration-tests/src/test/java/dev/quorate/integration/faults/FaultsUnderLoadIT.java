@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes meet one fault after the other, each in a {@link Trial} of its own. {@code -Dseconds=600} kills one node after another for that long, with 64 clients, and
  * leaves another dead for that long. {@code -Dtimeout=2} gives requests the client's usual deadline.
+ * The tests have an order, since a node goes on in this JVM after its last kill.
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.HOURS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class FaultsUnderLoadIT {
     private static final Duration LONG_RUN = Duration.ofSeconds(Long.getLong("seconds", 0));
     private static final int CLIENTS = LONG_RUN.isZero() ? 12 : 64;
@@ -58,9 +63,7 @@ final class FaultsUnderLoadIT {
     void heal() throws Exception {
         cluster.links().heal();
         for (ClusterNode node : cluster.nodes()) {
-            if (node.alive()) {
-                node.resume();
-            } else {
+            if (!node.alive()) {
                 node.start();
             }
         }
@@ -70,6 +73,7 @@ final class FaultsUnderLoadIT {
     }
 
     @Test
+    @Order(2)
     void aKillLosesNoAcknowledgedWrite() throws Exception {
         try (Trial trial = Trial.on("kill", cluster, CLIENTS)) {
             long beganNanos = System.nanoTime();
@@ -89,15 +93,20 @@ final class FaultsUnderLoadIT {
 
     /** The paused node does not answer the others, and does not notice the pause itself. */
     @Test
+    @Order(3)
     void aPausedOrKilledNodeGetsAllMissedWrites() throws Exception {
         try (Trial trial = Trial.on("outage", cluster, CLIENTS)) {
             ClusterNode node = cluster.node(2);
             trial.fault("n2 paused");
             node.pause();
-            awaitUnreachable(1, 2);
-            trial.fault("n2 resumed");
-            node.resume();
+            try {
+                awaitUnreachable(1, 2);
+                trial.fault("n2 resumed");
+            } finally {
+                node.resume();
+            }
             cluster.awaitReady();
+            node.moveIntoThisJvm();
 
             killAndStart(trial, node, LONG_RUN);
             trial.endLoad();
@@ -108,6 +117,7 @@ final class FaultsUnderLoadIT {
 
     /** Clients reach all nodes. */
     @Test
+    @Order(1)
     void linkFaultsLoseNoAcknowledgedWrite() throws Exception {
         try (Trial trial = Trial.on("links", cluster, CLIENTS)) {
             Links links = cluster.links();
@@ -145,12 +155,14 @@ final class FaultsUnderLoadIT {
      * not know that a disk was lost.
      */
     @Test
+    @Order(4)
     void anEmptyNodeAnswersNoReadsUntilItHasAllDataAgain() throws Exception {
         try (Trial trial = Trial.on("wipe", cluster, CLIENTS)) {
             ClusterNode node = cluster.node(1);
             trial.fault("n1 killed and wiped");
             node.kill();
             node.wipe();
+            node.moveIntoThisJvm();
             trial.phase("n1 starts, empty");
             node.start();
             trial.load().atFullSpeed(() -> {

@@ -32,12 +32,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes are killed or stopped while clients write, and start again on the same directory. */
 @ExtendWith(NodeLogs.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RestartIT {
     private static final int WRITERS = 4;
     private static final int ENOUGH = 200;
@@ -80,7 +84,9 @@ final class RestartIT {
         }
     }
 
+    /** It comes last, so the nodes need no processes afterwards. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void acknowledgedWritesSurviveWhenAllNodesAreKilledAtOnce() throws Exception {
         try (Writers writers = new Writers(processes, "at once")) {
             writers.awaitMore();
@@ -88,6 +94,7 @@ final class RestartIT {
                 node.kill();
             }
             writers.stop();
+            processes.nodes().forEach(ClusterNode::moveIntoThisJvm);
             processes.start();
             assertEverythingIsThere(processes, writers.acknowledged());
         }

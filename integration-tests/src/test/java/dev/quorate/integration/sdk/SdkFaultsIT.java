@@ -39,9 +39,13 @@ final class SdkFaultsIT {
     private static final int KILLS = Boolean.getBoolean("sdk.full") ? 16 : 2;
     private static final int CHANGES_OF_A_PHASE = 200;
 
+    /** Between two changes of a program, while a node needs the processor to start. */
+    private static final int LONGEST_PAUSE_MILLIS = 400;
+
     private final ConformanceCluster nodes = new ConformanceCluster();
     private Path folder;
     private SdkDrivers today;
+    private volatile boolean waitsForANode;
 
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -95,7 +99,11 @@ final class SdkFaultsIT {
                     programs.add(threads.submit(() -> {
                         while (!over.get()) {
                             carts.change(driver, random);
+                            if (waitsForANode) {
+                                Thread.sleep(random.nextInt(LONGEST_PAUSE_MILLIS));
+                            }
                         }
+                        return null;
                     }));
                 }
                 killNodesInTurn(carts);
@@ -117,7 +125,9 @@ final class SdkFaultsIT {
             for (String fault : List.of("kill", "start")) {
                 int before = carts.changes();
                 await().until(() -> carts.changes() >= before + CHANGES_OF_A_PHASE);
+                waitsForANode = fault.equals("start");
                 nodes.disturb(fault, all.get(kills % all.size()));
+                waitsForANode = false;
             }
         }
     }
