@@ -57,10 +57,13 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <!-- The same on every machine. The long classes of upgrade, sdk and redis come early, so that none runs alone at the end. -->
+          <!-- The same on every machine. The long classes of upgrade, sdk and redis come early, so that none runs alone at the end. One JVM
+               runs OwnNodesBenchIT while the other runs the classes around it, which take turns with the ports of kvctl dev. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
+            <GOGC>${test.go.gc}</GOGC>
+            <NODE_OPTIONS>${test.nodejs.tuning}</NODE_OPTIONS>
             <!-- Python compiles the few modules that a test imports. pip would compile all that it installs. -->
             <PIP_COMPILE>0</PIP_COMPILE>
           </environmentVariables>
