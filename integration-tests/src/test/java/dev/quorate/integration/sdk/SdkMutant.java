@@ -53,7 +53,8 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, String t
     private Ended inPython(Path python, Path work) throws IOException, InterruptedException {
         Path copy = sdk.copyTo(work);
         Files.writeString(copy.resolve(file), plantedIn(copy));
-        return Sdk.run("PYTHONDONTWRITEBYTECODE= PYTHONPATH=src:tests '" + python + "' -m unittest " + test, work, copy);
+        return Sdk.run(
+                "PYTHONDONTWRITEBYTECODE= PYTHONPATH=src:tests '" + python + "' -m unittest " + test, work, copy);
     }
 
     private Ended inTypeScript(Path built, Path work) throws IOException, InterruptedException {
