@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** {@code TwoFoldersIT} tests that nodes accept the changed files. */
+/** {@code DevFoldersIT} tests that nodes accept the changed files. */
 class OwnerFileTest {
     private static final String IDENTITY = """
             quorate-identity 1
