@@ -34,11 +34,9 @@ public final class ByteWriter {
 
     /** The length, then the bytes. */
     public void sized(Bytes content) {
-        byte[] bytes = content.unsafeArray();
-        varint(bytes.length);
-        reserve(bytes.length);
-        System.arraycopy(bytes, 0, buffer, length, bytes.length);
-        length += bytes.length;
+        varint(content.length());
+        reserve(content.length());
+        length = content.putInto(buffer, length);
     }
 
     public Bytes bytes() {

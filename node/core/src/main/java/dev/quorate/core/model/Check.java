@@ -14,6 +14,20 @@ public final class Check {
         }
     }
 
+    /** Allocates nothing while it holds, for the path of every request. */
+    public static void argument(boolean holds, String message, long value) {
+        if (!holds) {
+            throw new IllegalArgumentException(String.format(Locale.ROOT, message, value));
+        }
+    }
+
+    /** Allocates nothing while it holds, for the path of every request. */
+    public static void argument(boolean holds, String message, long first, long second) {
+        if (!holds) {
+            throw new IllegalArgumentException(String.format(Locale.ROOT, message, first, second));
+        }
+    }
+
     /** For defects of this program: the process must not continue in this state. */
     public static void state(boolean holds, String message, @Nullable Object... values) {
         if (!holds) {
@@ -25,6 +39,13 @@ public final class Check {
     public static void state(boolean holds, String message) {
         if (!holds) {
             throw new IllegalStateException(message);
+        }
+    }
+
+    /** Allocates nothing while it holds, for the path of every request. */
+    public static void state(boolean holds, String message, @Nullable Object value) {
+        if (!holds) {
+            throw new IllegalStateException(String.format(Locale.ROOT, message, value));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorate.core.model;
 
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** The 128-bit position of a key on the ring; {@code high} decides the slot. Ordered as unsigned big-endian bytes. */
 public record KeyHash(long high, long low) implements Comparable<KeyHash> {
@@ -17,14 +17,16 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
 
     /** The key under which storage keeps the record: 16 bytes, big-endian, so a slot is one contiguous range. */
     public Bytes toBytes() {
-        return Bytes.owning(
-                ByteBuffer.allocate(LENGTH).putLong(high).putLong(low).array());
+        byte[] array = new byte[LENGTH];
+        BigEndian.putLong(array, 0, high);
+        BigEndian.putLong(array, Long.BYTES, low);
+        return Bytes.owning(array);
     }
 
     public static KeyHash fromBytes(Bytes bytes) {
         Check.argument(bytes.length() == LENGTH, "a key hash has %d bytes, not %d", LENGTH, bytes.length());
-        ByteBuffer buffer = ByteBuffer.wrap(bytes.unsafeArray());
-        return new KeyHash(buffer.getLong(), buffer.getLong());
+        byte[] array = bytes.unsafeArray();
+        return new KeyHash(BigEndian.longAt(array, 0), BigEndian.longAt(array, Long.BYTES));
     }
 
     /** The lowest hash of a slot among {@code 2^log2Slots}. */
@@ -61,6 +63,17 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     public int compareTo(KeyHash other) {
         int byHigh = Long.compareUnsigned(high, other.high);
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
+    }
+
+    // Written out, as in NodeId.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof KeyHash hash && high == hash.high && low == hash.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(high) + Long.hashCode(low);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.core.model;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SipHash-2-4 with 128 bits of output. Keyed, because users choose their keys: without the seed, nobody can construct
@@ -33,7 +34,17 @@ public final class SipHash {
      * long, first byte lowest, and has at most seven bytes.
      */
     public KeyHash hash(long head, int headLength, byte[] data) {
-        int length = headLength + data.length;
+        return hash(null, head, headLength, data, 0, data.length);
+    }
+
+    /** The hash of {@link KeyHash#toBytes} of the prefix, followed by a range of the data, without copying them together. */
+    public KeyHash hash(KeyHash prefix, byte[] data, int offset, int length) {
+        return hash(prefix, 0, 0, data, offset, length);
+    }
+
+    private KeyHash hash(@Nullable KeyHash prefix, long head, int headLength, byte[] data, int offset, int dataLength) {
+        int prefixLength = prefix == null ? 0 : KeyHash.LENGTH;
+        int length = prefixLength + headLength + dataLength;
         int wholeWords = length / Long.BYTES;
         long v0 = 0x736f6d6570736575L ^ key0;
         long v1 = 0x646f72616e646f6dL ^ key1 ^ 0xee;
@@ -41,11 +52,16 @@ public final class SipHash {
         long v3 = 0x7465646279746573L ^ key1;
 
         for (int word = 0; word <= wholeWords; word++) {
-            int from = word * Long.BYTES - headLength;
+            int from = word * Long.BYTES - prefixLength - headLength;
             int present = word < wholeWords ? Long.BYTES : length % Long.BYTES;
-            long m = from < 0
-                    ? head | littleEndian(data, 0, present + from) << (Byte.SIZE * headLength)
-                    : littleEndian(data, from, present);
+            long m;
+            if (from >= 0) {
+                m = littleEndian(data, offset + from, present);
+            } else if (prefix != null && word < 2) {
+                m = Long.reverseBytes(word == 0 ? prefix.high() : prefix.low());
+            } else {
+                m = head | littleEndian(data, offset, present + from) << (Byte.SIZE * headLength);
+            }
             if (word == wholeWords) {
                 m |= (long) length << 56;
             }

@@ -1,8 +1,8 @@
 package dev.quorate.core.storage;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +20,19 @@ public record LeafDelta(int leaf, long xor, int count) {
     }
 
     public static LeafDelta of(Bytes key, Bytes value) {
-        ByteBuffer bytes = ByteBuffer.wrap(value.unsafeArray());
-        return new LeafDelta(leafOf(key), bytes.getLong(), bytes.getInt());
+        return new LeafDelta(leafOf(key), xorOf(value), countOf(value));
     }
 
     public static int leafOf(Bytes key) {
-        return ByteBuffer.wrap(key.unsafeArray()).getInt();
+        return BigEndian.intAt(key.unsafeArray(), 0);
+    }
+
+    public static long xorOf(Bytes value) {
+        return BigEndian.longAt(value.unsafeArray(), 0);
+    }
+
+    public static int countOf(Bytes value) {
+        return BigEndian.intAt(value.unsafeArray(), Long.BYTES);
     }
 
     /** Big-endian, so that leaves are in the order of their hashes. */
@@ -34,12 +41,20 @@ public record LeafDelta(int leaf, long xor, int count) {
     }
 
     public static Bytes keyOf(int leaf) {
-        return Bytes.owning(ByteBuffer.allocate(Integer.BYTES).putInt(leaf).array());
+        byte[] key = new byte[Integer.BYTES];
+        BigEndian.putInt(key, 0, leaf);
+        return Bytes.owning(key);
     }
 
     public Bytes value() {
-        return Bytes.owning(
-                ByteBuffer.allocate(VALUE_LENGTH).putLong(xor).putInt(count).array());
+        return valueOf(xor, count);
+    }
+
+    private static Bytes valueOf(long xor, int count) {
+        byte[] value = new byte[VALUE_LENGTH];
+        BigEndian.putLong(value, 0, xor);
+        BigEndian.putInt(value, Long.BYTES, count);
+        return Bytes.owning(value);
     }
 
     /** Whether this is a valid change of {@link Table#MERKLE}. */
@@ -53,14 +68,8 @@ public record LeafDelta(int leaf, long xor, int count) {
 
     /** The leaf after {@code delta} is added to {@code before}; null if it is empty. */
     public static @Nullable Bytes combine(@Nullable Bytes before, Bytes delta) {
-        ByteBuffer added = ByteBuffer.wrap(delta.unsafeArray());
-        long xor = added.getLong();
-        int count = added.getInt();
-        if (before != null) {
-            ByteBuffer present = ByteBuffer.wrap(before.unsafeArray());
-            xor ^= present.getLong();
-            count += present.getInt();
-        }
-        return xor == 0 && count == 0 ? null : new LeafDelta(0, xor, count).value();
+        long xor = xorOf(delta) ^ (before == null ? 0 : xorOf(before));
+        int count = countOf(delta) + (before == null ? 0 : countOf(before));
+        return xor == 0 && count == 0 ? null : valueOf(xor, count);
     }
 }

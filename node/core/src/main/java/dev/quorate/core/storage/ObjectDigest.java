@@ -1,12 +1,12 @@
 package dev.quorate.core.storage;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.SipHash;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -16,10 +16,15 @@ import java.util.zip.CRC32C;
  * are not included, because replicas with equal siblings may have different ones. Confined to the event loop.
  */
 public final class ObjectDigest {
+    /** With an expiry. */
     private static final int SIBLING_LENGTH =
-            Integer.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES + 1 + Integer.BYTES;
+            Integer.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES + 1 + Integer.BYTES + Integer.BYTES;
+
+    /** Larger objects are rare, and get an array of their own. */
+    private static final int USUAL_SIBLINGS = 8;
 
     private final SipHash hash;
+    private final byte[] usual = new byte[USUAL_SIBLINGS * SIBLING_LENGTH];
     private final CRC32C crc = new CRC32C();
 
     /** @param seed the cluster's hash seed: peers must compute the same */
@@ -31,31 +36,29 @@ public final class ObjectDigest {
         List<Sibling> siblings = object.siblings();
         if (object.counter() != null) {
             // Its dot never changes, so 32 bits of checksum alone would decide repair and collection.
-            return hash.hash(key.toBytes().concat(siblings.get(0).value()).unsafeArray())
+            Bytes state = siblings.get(0).value();
+            return hash.hash(key, state.backingArray(), state.offset(), state.length())
                     .high();
         }
-        int length = KeyHash.LENGTH;
+        byte[] bytes = siblings.size() <= USUAL_SIBLINGS ? usual : new byte[siblings.size() * SIBLING_LENGTH];
+        int length = 0;
         for (int i = 0; i < siblings.size(); i++) {
-            length += SIBLING_LENGTH + (siblings.get(i).expires() ? Integer.BYTES : 0);
+            length = put(bytes, length, siblings.get(i));
         }
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        bytes.putLong(key.high()).putLong(key.low());
-        for (int i = 0; i < siblings.size(); i++) {
-            Sibling sibling = siblings.get(i);
-            Actor actor = sibling.dot().actor();
-            byte[] value = sibling.value().unsafeArray();
-            crc.reset();
-            crc.update(value, 0, value.length);
-            bytes.putInt(actor.cluster())
-                    .putInt(actor.node())
-                    .putLong(actor.boot())
-                    .putLong(sibling.dot().sequence())
-                    .put((byte) sibling.kind().ordinal())
-                    .putInt((int) crc.getValue());
-            if (sibling.expires()) {
-                bytes.putInt(sibling.expirySeconds());
-            }
-        }
-        return hash.hash(bytes.array()).high();
+        return hash.hash(key, bytes, 0, length).high();
+    }
+
+    /** Returns the position after the sibling. */
+    private int put(byte[] target, int start, Sibling sibling) {
+        Actor actor = sibling.dot().actor();
+        crc.reset();
+        sibling.value().addTo(crc);
+        int position = BigEndian.putInt(target, start, actor.cluster());
+        position = BigEndian.putInt(target, position, actor.node());
+        position = BigEndian.putLong(target, position, actor.boot());
+        position = BigEndian.putLong(target, position, sibling.dot().sequence());
+        target[position++] = (byte) sibling.kind().ordinal();
+        position = BigEndian.putInt(target, position, (int) crc.getValue());
+        return sibling.expires() ? BigEndian.putInt(target, position, sibling.expirySeconds()) : position;
     }
 }

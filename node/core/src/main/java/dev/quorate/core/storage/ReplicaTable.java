@@ -320,7 +320,7 @@ public final class ReplicaTable {
             return key != null && soleCopies.mayBeLost(key, hash) ? ERASED : Lookup.Absent.INSTANCE;
         }
         try {
-            StoredRecord record = codec.decode(bytes);
+            StoredRecord record = codec.decode(bytes, key);
             if (key != null && !record.key().equals(key)) {
                 damaged.increment();
                 return new Lookup.Damaged("another key has the same 128-bit hash");

@@ -17,24 +17,23 @@ import org.jspecify.annotations.Nullable;
  * associative and idempotent, times included. Two contexts are {@linkplain #equals equal} if they cover the same dots;
  * times say nothing about causality.
  *
- * <p>Stored as parallel arrays: the usual context has one to three intervals, and every operation reads one.
+ * <p>Stored as two arrays: the usual context has one to three intervals, and every operation reads one.
  */
 public final class CausalContext {
-    public static final CausalContext EMPTY = new CausalContext(new Actor[0], new long[0], new long[0], new int[0]);
+    public static final CausalContext EMPTY = new CausalContext(new Actor[0], new long[0]);
 
     /** Six varints of at least one byte each: limits what a count in a short message can make us allocate. */
     private static final int SMALLEST_ENTRY = 6;
 
-    private final Actor[] actors;
-    private final long[] firsts;
-    private final long[] lasts;
-    private final int[] seconds;
+    /** The numbers of one entry: its first sequence, its last one, and its time. */
+    private static final int NUMBERS = 3;
 
-    private CausalContext(Actor[] actors, long[] firsts, long[] lasts, int[] seconds) {
+    private final Actor[] actors;
+    private final long[] numbers;
+
+    private CausalContext(Actor[] actors, long[] numbers) {
         this.actors = actors;
-        this.firsts = firsts;
-        this.lasts = lasts;
-        this.seconds = seconds;
+        this.numbers = numbers;
     }
 
     public boolean isEmpty() {
@@ -43,7 +42,11 @@ public final class CausalContext {
 
     /** When the latest of its writes was made, in seconds since 2020 by the clock of its coordinator; 0 if it is empty. */
     public int latestSeconds() {
-        return Arrays.stream(seconds).max().orElse(0);
+        int latest = 0;
+        for (int i = 0; i < actors.length; i++) {
+            latest = Math.max(latest, secondsOf(i));
+        }
+        return latest;
     }
 
     /** The number of intervals: the unit in which contexts grow, are pruned and are limited. */
@@ -58,7 +61,7 @@ public final class CausalContext {
     /** The greatest sequence of the actor that this covers, or -1 if it covers none. */
     public long highest(Actor actor) {
         int last = lastEntryUpTo(actor, Long.MAX_VALUE);
-        return last >= 0 && actors[last].compareTo(actor) == 0 ? lasts[last] : -1;
+        return last >= 0 && actors[last].compareTo(actor) == 0 ? lastOf(last) : -1;
     }
 
     /** Everything that one of the two covers. Returns this or the other instance itself if that covers everything. */
@@ -77,10 +80,10 @@ public final class CausalContext {
         while (i < here || j < there) {
             boolean takeHere = j == there || (i < here && precedes(i, other, j));
             if (takeHere) {
-                united.append(actors[i], firsts[i], lasts[i], seconds[i]);
+                united.append(actors[i], firstOf(i), lastOf(i), secondsOf(i));
                 i++;
             } else {
-                united.append(other.actors[j], other.firsts[j], other.lasts[j], other.seconds[j]);
+                united.append(other.actors[j], other.firstOf(j), other.lastOf(j), other.secondsOf(j));
                 j++;
             }
         }
@@ -94,44 +97,38 @@ public final class CausalContext {
         Check.argument(seconds >= 0, "%s seconds since 2020 is negative", seconds);
         // [low, high) are the entries that overlap or touch the new one.
         int low = lastEntryUpTo(actor, from);
-        if (low < 0 || actors[low].compareTo(actor) != 0 || lasts[low] < from - 1) {
+        if (low < 0 || actors[low].compareTo(actor) != 0 || lastOf(low) < from - 1) {
             low++;
         }
         int high = low;
         long first = from;
         long last = toInclusive;
         int latest = seconds;
-        while (high < actors.length && actors[high].compareTo(actor) == 0 && firsts[high] - 1 <= toInclusive) {
-            first = Math.min(first, firsts[high]);
-            last = Math.max(last, lasts[high]);
-            latest = Math.max(latest, this.seconds[high]);
+        while (high < actors.length && actors[high].compareTo(actor) == 0 && firstOf(high) - 1 <= toInclusive) {
+            first = Math.min(first, firstOf(high));
+            last = Math.max(last, lastOf(high));
+            latest = Math.max(latest, secondsOf(high));
             high++;
         }
-        if (high == low + 1 && firsts[low] == first && lasts[low] == last && this.seconds[low] == latest) {
+        if (high == low + 1 && firstOf(low) == first && lastOf(low) == last && secondsOf(low) == latest) {
             return this;
         }
         int size = actors.length - (high - low) + 1;
         int tail = actors.length - high;
         Actor[] newActors = Arrays.copyOf(actors, size);
-        long[] newFirsts = Arrays.copyOf(firsts, size);
-        long[] newLasts = Arrays.copyOf(lasts, size);
-        int[] newSeconds = Arrays.copyOf(this.seconds, size);
+        long[] newNumbers = Arrays.copyOf(numbers, NUMBERS * size);
         System.arraycopy(actors, high, newActors, low + 1, tail);
-        System.arraycopy(firsts, high, newFirsts, low + 1, tail);
-        System.arraycopy(lasts, high, newLasts, low + 1, tail);
-        System.arraycopy(this.seconds, high, newSeconds, low + 1, tail);
+        System.arraycopy(numbers, NUMBERS * high, newNumbers, NUMBERS * (low + 1), NUMBERS * tail);
         newActors[low] = actor;
-        newFirsts[low] = first;
-        newLasts[low] = last;
-        newSeconds[low] = latest;
-        return new CausalContext(newActors, newFirsts, newLasts, newSeconds);
+        set(newNumbers, low, first, last, latest);
+        return new CausalContext(newActors, newNumbers);
     }
 
     /** One text per interval, {@code cluster.node.boot:[first-last]}, for logs and operators. */
     public List<String> describe() {
         List<String> texts = new ArrayList<>(actors.length);
         for (int i = 0; i < actors.length; i++) {
-            texts.add(actors[i] + ":[" + firsts[i] + "-" + lasts[i] + "]");
+            texts.add(actors[i] + ":[" + firstOf(i) + "-" + lastOf(i) + "]");
         }
         return texts;
     }
@@ -145,75 +142,112 @@ public final class CausalContext {
 
     /** Reads what {@link #encoded} wrote and nothing else. @throws MalformedException for anything else */
     public static CausalContext decode(Bytes encoded) {
-        StrictReader reader = new StrictReader(encoded.unsafeArray(), 0, encoded.length());
+        StrictReader reader = new StrictReader(encoded);
         CausalContext context = read(reader);
         reader.end();
         return context;
     }
 
-    int encodedSize() {
+    /** The length of {@link #encoded}. */
+    public int encodedSize() {
         int size = Wire.varintSize(actors.length);
         for (int i = 0; i < actors.length; i++) {
             size += Wire.varintSize(actors[i].cluster())
                     + Wire.varintSize(actors[i].node())
                     + Wire.varintSize(actors[i].boot())
-                    + Wire.varintSize(firsts[i])
-                    + Wire.varintSize(lasts[i] - firsts[i])
-                    + Wire.varintSize(seconds[i]);
+                    + Wire.varintSize(firstOf(i))
+                    + Wire.varintSize(lastOf(i) - firstOf(i))
+                    + Wire.varintSize(secondsOf(i));
         }
         return size;
     }
 
-    int writeTo(byte[] target, int start) {
+    /** Writes {@link #encoded}, and returns the position after it. */
+    public int writeTo(byte[] target, int start) {
         int position = Wire.varint(target, start, actors.length);
         for (int i = 0; i < actors.length; i++) {
             position = Wire.varint(target, position, actors[i].cluster());
             position = Wire.varint(target, position, actors[i].node());
             position = Wire.varint(target, position, actors[i].boot());
-            position = Wire.varint(target, position, firsts[i]);
-            position = Wire.varint(target, position, lasts[i] - firsts[i]);
-            position = Wire.varint(target, position, seconds[i]);
+            position = Wire.varint(target, position, firstOf(i));
+            position = Wire.varint(target, position, lastOf(i) - firstOf(i));
+            position = Wire.varint(target, position, secondsOf(i));
         }
         return position;
     }
 
     static CausalContext read(StrictReader reader) {
+        int start = reader.position();
+        check(reader);
+        reader.moveTo(start);
+        return readChecked(reader);
+    }
+
+    /** Passes over what {@link #writeTo} wrote, and returns its number of intervals. @throws MalformedException for anything else */
+    static int check(StrictReader reader) {
         int size = (int) reader.varintBetween(0, reader.remaining() / SMALLEST_ENTRY, "number of intervals");
+        // Cluster and node as one number. No actor has the node 0, so the first interval is above this.
+        long previousNode = 0;
+        long previousBoot = 0;
+        long previousLast = 0;
+        for (int i = 0; i < size; i++) {
+            long cluster = reader.varintBetween(0, Integer.MAX_VALUE, "cluster number");
+            long node = cluster << Integer.SIZE | reader.varintBetween(1, Integer.MAX_VALUE, "node number");
+            long boot = reader.varint();
+            long first = reader.varintBetween(1, Long.MAX_VALUE, "first sequence");
+            long last = first + reader.varintBetween(0, Long.MAX_VALUE - first, "length");
+            int order =
+                    previousNode != node ? Long.compare(previousNode, node) : Long.compareUnsigned(previousBoot, boot);
+            if (order > 0 || (order == 0 && first - 1 <= previousLast)) {
+                throw reader.malformed("intervals out of order or not united");
+            }
+            reader.varintBetween(0, Integer.MAX_VALUE, "seconds");
+            previousNode = node;
+            previousBoot = boot;
+            previousLast = last;
+        }
+        return size;
+    }
+
+    /** Reads bytes that have passed {@link #check}. */
+    static CausalContext readChecked(StrictReader reader) {
+        int size = (int) reader.varint();
         if (size == 0) {
             return EMPTY;
         }
         Actor[] actors = new Actor[size];
-        long[] firsts = new long[size];
-        long[] lasts = new long[size];
-        int[] seconds = new int[size];
+        long[] numbers = new long[NUMBERS * size];
         for (int i = 0; i < size; i++) {
-            int cluster = (int) reader.varintBetween(0, Integer.MAX_VALUE, "cluster number");
-            int node = (int) reader.varintBetween(1, Integer.MAX_VALUE, "node number");
-            long boot = reader.varint();
-            long first = reader.varintBetween(1, Long.MAX_VALUE, "first sequence");
-            long last = first + reader.varintBetween(0, Long.MAX_VALUE - first, "length");
-            Actor actor = new Actor(cluster, node, boot);
-            if (i > 0) {
-                int order = actors[i - 1].compareTo(actor);
-                if (order > 0 || (order == 0 && first - 1 <= lasts[i - 1])) {
-                    throw reader.malformed("intervals out of order or not united");
-                }
-                if (order == 0) {
-                    actor = actors[i - 1];
-                }
-            }
-            actors[i] = actor;
-            firsts[i] = first;
-            lasts[i] = last;
-            seconds[i] = (int) reader.varintBetween(0, Integer.MAX_VALUE, "seconds");
+            Actor actor = new Actor((int) reader.varint(), (int) reader.varint(), reader.varint());
+            actors[i] = i > 0 && actors[i - 1].compareTo(actor) == 0 ? actors[i - 1] : actor;
+            long first = reader.varint();
+            long last = first + reader.varint();
+            set(numbers, i, first, last, (int) reader.varint());
         }
-        return new CausalContext(actors, firsts, lasts, seconds);
+        return new CausalContext(actors, numbers);
+    }
+
+    /** Passes over so many intervals of bytes that have passed {@link #check}. */
+    static void passIntervals(StrictReader reader, int count) {
+        for (int i = 0; i < count * SMALLEST_ENTRY; i++) {
+            reader.varint();
+        }
+    }
+
+    /** Whether the next interval, in bytes that have passed {@link #check}, has that sequence. It leaves the reader within the interval. */
+    static boolean intervalCovers(StrictReader reader, long sequence) {
+        // Cluster, node and boot.
+        reader.varint();
+        reader.varint();
+        reader.varint();
+        long first = reader.varint();
+        return first <= sequence && sequence - first <= reader.varint();
     }
 
     /** The entry that covers the dot, or a negative number. */
     int entryCovering(Dot dot) {
         int entry = lastEntryUpTo(dot.actor(), dot.sequence());
-        return entry >= 0 && lasts[entry] >= dot.sequence() && actors[entry].compareTo(dot.actor()) == 0 ? entry : -1;
+        return entry >= 0 && lastOf(entry) >= dot.sequence() && actors[entry].compareTo(dot.actor()) == 0 ? entry : -1;
     }
 
     /** How many of the last entries have actors with this cluster number or a higher one. */
@@ -231,23 +265,33 @@ public final class CausalContext {
 
     /** The time at which the entry was last extended. */
     int secondsOf(int entry) {
-        return seconds[entry];
+        return (int) numbers[NUMBERS * entry + 2];
     }
 
-    boolean entryCovers(int entry, long sequence) {
-        return firsts[entry] <= sequence && sequence <= lasts[entry];
+    private long firstOf(int entry) {
+        return numbers[NUMBERS * entry];
+    }
+
+    private long lastOf(int entry) {
+        return numbers[NUMBERS * entry + 1];
+    }
+
+    private static void set(long[] numbers, int entry, long first, long last, int seconds) {
+        numbers[NUMBERS * entry] = first;
+        numbers[NUMBERS * entry + 1] = last;
+        numbers[NUMBERS * entry + 2] = seconds;
     }
 
     /** Whether entry {@code a} was last extended before entry {@code b}; ties are broken by their order in the set. */
     boolean olderThan(int a, int b) {
-        return seconds[a] != seconds[b] ? seconds[a] < seconds[b] : a < b;
+        return secondsOf(a) != secondsOf(b) ? secondsOf(a) < secondsOf(b) : a < b;
     }
 
     CausalContext withoutEntries(boolean[] dropped, int droppedCount) {
         Growing kept = new Growing(actors.length - droppedCount);
         for (int i = 0; i < actors.length; i++) {
             if (!dropped[i]) {
-                kept.append(actors[i], firsts[i], lasts[i], seconds[i]);
+                kept.append(actors[i], firstOf(i), lastOf(i), secondsOf(i));
             }
         }
         return kept.finish();
@@ -263,16 +307,16 @@ public final class CausalContext {
             int order = -1;
             while (i < actors.length) {
                 order = actors[i].compareTo(other.actors[j]);
-                if (order > 0 || (order == 0 && lasts[i] >= other.firsts[j])) {
+                if (order > 0 || (order == 0 && lastOf(i) >= other.firstOf(j))) {
                     break;
                 }
                 i++;
             }
             if (i == actors.length
                     || order != 0
-                    || firsts[i] > other.firsts[j]
-                    || lasts[i] < other.lasts[j]
-                    || seconds[i] < other.seconds[j]) {
+                    || firstOf(i) > other.firstOf(j)
+                    || lastOf(i) < other.lastOf(j)
+                    || secondsOf(i) < other.secondsOf(j)) {
                 return false;
             }
         }
@@ -281,7 +325,7 @@ public final class CausalContext {
 
     private boolean precedes(int i, CausalContext other, int j) {
         int byActor = actors[i].compareTo(other.actors[j]);
-        return byActor != 0 ? byActor < 0 : firsts[i] < other.firsts[j];
+        return byActor != 0 ? byActor < 0 : firstOf(i) < other.firstOf(j);
     }
 
     /** The last entry that begins at or before this point of the order, or -1. */
@@ -291,7 +335,7 @@ public final class CausalContext {
         while (low <= high) {
             int middle = (low + high) >>> 1;
             int byActor = actors[middle].compareTo(actor);
-            if (byActor < 0 || (byActor == 0 && firsts[middle] <= sequence)) {
+            if (byActor < 0 || (byActor == 0 && firstOf(middle) <= sequence)) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -303,15 +347,24 @@ public final class CausalContext {
     /** Whether both cover the same dots. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof CausalContext context
-                && Arrays.equals(firsts, context.firsts)
-                && Arrays.equals(lasts, context.lasts)
-                && Arrays.equals(actors, context.actors);
+        if (!(other instanceof CausalContext context) || !Arrays.equals(actors, context.actors)) {
+            return false;
+        }
+        for (int i = 0; i < actors.length; i++) {
+            if (firstOf(i) != context.firstOf(i) || lastOf(i) != context.lastOf(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
     public int hashCode() {
-        return 31 * (31 * Arrays.hashCode(actors) + Arrays.hashCode(firsts)) + Arrays.hashCode(lasts);
+        int hash = Arrays.hashCode(actors);
+        for (int i = 0; i < actors.length; i++) {
+            hash = 31 * (31 * hash + Long.hashCode(firstOf(i))) + Long.hashCode(lastOf(i));
+        }
+        return hash;
     }
 
     @Override
@@ -321,41 +374,35 @@ public final class CausalContext {
 
     /** Builds a context from entries in ascending order of actor and first sequence, and unites intervals. */
     private static final class Growing {
-        private final Actor[] actors;
-        private final long[] firsts;
-        private final long[] lasts;
-        private final int[] seconds;
+        // Only so many of its entries are set.
+        private final CausalContext room;
         private int size;
 
         Growing(int capacity) {
-            actors = new Actor[capacity];
-            firsts = new long[capacity];
-            lasts = new long[capacity];
-            seconds = new int[capacity];
+            room = new CausalContext(new Actor[capacity], new long[NUMBERS * capacity]);
         }
 
         void append(Actor actor, long first, long last, int latest) {
             int previous = size - 1;
-            if (previous >= 0 && first - 1 <= lasts[previous] && actors[previous].compareTo(actor) == 0) {
-                lasts[previous] = Math.max(lasts[previous], last);
-                seconds[previous] = Math.max(seconds[previous], latest);
+            if (previous >= 0 && first - 1 <= room.lastOf(previous) && room.actors[previous].compareTo(actor) == 0) {
+                set(
+                        room.numbers,
+                        previous,
+                        room.firstOf(previous),
+                        Math.max(room.lastOf(previous), last),
+                        Math.max(room.secondsOf(previous), latest));
                 return;
             }
-            actors[size] = actor;
-            firsts[size] = first;
-            lasts[size] = last;
-            seconds[size] = latest;
+            room.actors[size] = actor;
+            set(room.numbers, size, first, last, latest);
             size++;
         }
 
+        /** A new instance, whose final fields publish the filled arrays to any thread. */
         CausalContext finish() {
-            return size == actors.length
-                    ? new CausalContext(actors, firsts, lasts, seconds)
-                    : new CausalContext(
-                            Arrays.copyOf(actors, size),
-                            Arrays.copyOf(firsts, size),
-                            Arrays.copyOf(lasts, size),
-                            Arrays.copyOf(seconds, size));
+            return size == room.actors.length
+                    ? new CausalContext(room.actors, room.numbers)
+                    : new CausalContext(Arrays.copyOf(room.actors, size), Arrays.copyOf(room.numbers, NUMBERS * size));
         }
     }
 

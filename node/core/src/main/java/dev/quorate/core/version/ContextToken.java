@@ -1,5 +1,6 @@
 package dev.quorate.core.version;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
@@ -61,7 +62,7 @@ public final class ContextToken {
         byte[] token = new byte[bodyAt + context.encodedSize()];
         token[0] = VERSION;
         int position = Wire.varint(token, HEADER, key.bucketId());
-        Wire.fixed32(token, position, start(hash));
+        BigEndian.putInt(token, position, start(hash));
         context.writeTo(token, bodyAt);
         sign(hash, token);
         return Bytes.owning(token);
@@ -70,8 +71,8 @@ public final class ContextToken {
     /** Signs the token in place, without checking its content. */
     void sign(KeyHash hash, byte[] token) {
         KeyHash signature = signature(hash, token);
-        int position = Wire.fixed64(token, 1, signature.high());
-        Wire.fixed32(token, position, (int) signature.low());
+        int position = BigEndian.putLong(token, 1, signature.high());
+        BigEndian.putInt(token, position, (int) signature.low());
     }
 
     /** @throws InvalidContextException unless {@link #seal} made the token for this key with the same cluster key */
@@ -119,18 +120,14 @@ public final class ContextToken {
 
     /** Covers everything after the signature, and the part of the hash that is not in the token. */
     private KeyHash signature(KeyHash hash, byte[] token) {
-        byte[] signed = new byte[KeyHash.LENGTH + token.length - HEADER];
-        int position = Wire.fixed64(signed, 0, hash.high());
-        position = Wire.fixed64(signed, position, hash.low());
-        System.arraycopy(token, HEADER, signed, position, token.length - HEADER);
-        return signer.hash(signed);
+        return signer.hash(hash, token, HEADER, token.length - HEADER);
     }
 
     /** Takes the same time wherever the difference is, so that an attacker learns nothing from it. */
     private boolean isSigned(KeyHash hash, byte[] token) {
         KeyHash signature = signature(hash, token);
-        long difference = signature.high() ^ Wire.fixed64At(token, 1);
-        difference |= (int) signature.low() ^ Wire.fixed32At(token, 1 + Long.BYTES);
+        long difference = signature.high() ^ BigEndian.longAt(token, 1);
+        difference |= (int) signature.low() ^ BigEndian.intAt(token, 1 + Long.BYTES);
         return difference == 0;
     }
 

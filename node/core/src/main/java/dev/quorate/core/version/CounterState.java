@@ -101,7 +101,7 @@ public record CounterState(Tally added, Tally deleted, SortedMap<Integer, Tally>
 
     /** @throws MalformedException unless {@link #toObject} wrote the bytes */
     static CounterState decode(Bytes bytes) {
-        StrictReader reader = new StrictReader(bytes.unsafeArray(), 0, bytes.length());
+        StrictReader reader = new StrictReader(bytes);
         Tally added = Tally.read(reader);
         Tally deleted = Tally.read(reader);
         if (reader.remaining() == 0) {

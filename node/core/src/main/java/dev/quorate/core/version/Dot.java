@@ -3,6 +3,7 @@ package dev.quorate.core.version;
 import dev.quorate.core.model.Check;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unique name of one write. The sequence counts all writes of an actor, whatever their key, and begins at 1. Its
@@ -37,6 +38,17 @@ public record Dot(Actor actor, long sequence) implements Comparable<Dot> {
     public int compareTo(Dot other) {
         int byActor = actor.compareTo(other.actor);
         return byActor != 0 ? byActor : Long.compare(sequence, other.sequence);
+    }
+
+    // Written out, because the generated equals and hashCode are slow until the optimising compiler has run.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Dot dot && compareTo(dot) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * actor.hashCode() + Long.hashCode(sequence);
     }
 
     /** {@code cluster.node.boot.sequence}, the boot in hexadecimal. */

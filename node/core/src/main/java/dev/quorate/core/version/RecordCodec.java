@@ -1,5 +1,6 @@
 package dev.quorate.core.version;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a {@link StoredRecord}:
@@ -51,7 +53,7 @@ public final class RecordCodec {
                 + Wire.varintSize(key.bucketId())
                 + Wire.varintSize(keyBytes.length)
                 + keyBytes.length
-                + record.object().encodedLength();
+                + record.object().encoded().length();
         if (own != null) {
             size += Wire.varintSize(own.boot()) + Wire.varintSize(own.from());
         }
@@ -78,15 +80,15 @@ public final class RecordCodec {
             position = Wire.varint(array, position, hints.size());
             for (Hint hint : hints) {
                 position = Wire.varint(array, position, hint.owner().number());
-                position = Wire.fixed64(array, position, hint.sinceHybridTime());
+                position = BigEndian.putLong(array, position, hint.sinceHybridTime());
             }
         }
         if (record.changedSeconds() != 0) {
             array[FLAGS_AT] |= FLAG_CHANGED;
             position = Wire.varint(array, position, record.changedSeconds());
         }
-        record.object().copyEncodedTo(array, position);
-        Wire.fixed32(array, CHECKSUM_AT, checksum(array));
+        record.object().encoded().putInto(array, position);
+        BigEndian.putInt(array, CHECKSUM_AT, checksum(array));
         return Bytes.owning(array);
     }
 
@@ -95,6 +97,11 @@ public final class RecordCodec {
      * them
      */
     public StoredRecord decode(Bytes bytes) {
+        return decode(bytes, null);
+    }
+
+    /** The same for a caller that has looked a key up. If that is the record's key, the record shares it. */
+    public StoredRecord decode(Bytes bytes, @Nullable Key expected) {
         byte[] array = bytes.unsafeArray();
         if (array.length < HEADER) {
             throw new CorruptRecordException(array.length + " bytes are shorter than a header", null);
@@ -102,7 +109,7 @@ public final class RecordCodec {
         if (array[0] != FORMAT) {
             throw new CorruptRecordException("unknown format " + (array[0] & 0xff), null);
         }
-        int stored = Wire.fixed32At(array, CHECKSUM_AT);
+        int stored = BigEndian.intAt(array, CHECKSUM_AT);
         int actual = checksum(array);
         if (stored != actual) {
             throw new CorruptRecordException(
@@ -117,7 +124,10 @@ public final class RecordCodec {
             reader.skip(HEADER);
             int bucket = (int) reader.varintBetween(0, Integer.MAX_VALUE, "bucket");
             int keyLength = (int) reader.varintBetween(1, Key.MAX_LENGTH, "key length");
-            Key key = new Key(bucket, reader.bytes(keyLength));
+            Key key =
+                    expected != null && expected.bucketId() == bucket && reader.passIfEqual(keyLength, expected.bytes())
+                            ? expected
+                            : new Key(bucket, reader.bytes(keyLength));
             OwnInterval own = (flags & FLAG_OWN) != 0
                     ? new OwnInterval(reader.varint(), reader.varintBetween(1, Long.MAX_VALUE, "own from"))
                     : null;
@@ -125,7 +135,7 @@ public final class RecordCodec {
             int changedSeconds = (flags & FLAG_CHANGED) != 0
                     ? (int) reader.varintBetween(1, Integer.MAX_VALUE, "second of the last change")
                     : 0;
-            return new StoredRecord(key, VersionedObject.readRest(array, reader), own, hints, changedSeconds);
+            return new StoredRecord(key, VersionedObject.readRest(reader), own, hints, changedSeconds);
         } catch (MalformedException malformed) {
             throw new CorruptRecordException("the checksum fits, but " + malformed.getMessage(), malformed);
         }

@@ -60,8 +60,7 @@ public record RegisterState(
     }
 
     private static RegisterState decode(Sibling sibling) {
-        StrictReader reader = new StrictReader(
-                sibling.value().unsafeArray(), 0, sibling.value().length());
+        StrictReader reader = new StrictReader(sibling.value());
         Sibling.Content kind = KINDS.get((int) reader.varintBetween(0, KINDS.size() - 1L, "kind of a state"));
         boolean deleted = kind == Sibling.Content.TOMBSTONE;
         long version = reader.varintBetween(deleted ? 0 : 1, Long.MAX_VALUE, "version");
@@ -72,7 +71,7 @@ public record RegisterState(
             ballot += reader.varintBetween(1, Long.MAX_VALUE - ballot, "distance of ballots");
             lineage.add(ballot);
         }
-        Bytes value = reader.bytes((int) reader.varintBetween(0, deleted ? 0 : Integer.MAX_VALUE, "length of a value"));
+        Bytes value = reader.part((int) reader.varintBetween(0, deleted ? 0 : Integer.MAX_VALUE, "length of a value"));
         reader.end();
         return new RegisterState(kind, value, sibling.expiryMillis(), sibling.hybridTime(), version, writer, lineage);
     }

@@ -50,10 +50,10 @@ public record Sibling(
     public Sibling {
         Check.argument(
                 kind != Content.TOMBSTONE || value.isEmpty(), "a tombstone with a value of %s bytes", value.length());
+        Check.argument(expirySeconds > 0, "an expiry at second %s", expirySeconds);
         Check.argument(
-                expirySeconds == NO_EXPIRY || expirySeconds > 0 && kind != Content.TOMBSTONE,
-                "a %s with the expiry %s",
-                kind,
+                expirySeconds == NO_EXPIRY || kind != Content.TOMBSTONE,
+                "a tombstone with the expiry %s",
                 expirySeconds);
         Check.argument(
                 earlyMillis == 0 || earlyMillis > 0 && earlyMillis < 1000 && expirySeconds != NO_EXPIRY,

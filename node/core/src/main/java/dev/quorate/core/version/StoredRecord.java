@@ -72,7 +72,7 @@ public record StoredRecord(
 
     /** The size that counts towards the limit for hints: approximately that of the record on disk. */
     public int size() {
-        return KeyHash.LENGTH + key.bytes().length() + object.encodedLength();
+        return KeyHash.LENGTH + key.bytes().length() + object.encoded().length();
     }
 
     /**

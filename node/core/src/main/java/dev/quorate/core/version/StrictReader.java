@@ -1,5 +1,6 @@
 package dev.quorate.core.version;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import java.util.Arrays;
 
@@ -20,6 +21,10 @@ final class StrictReader {
         this.position = start;
     }
 
+    StrictReader(Bytes bytes) {
+        this(bytes.backingArray(), bytes.offset(), bytes.offset() + bytes.length());
+    }
+
     int position() {
         return position;
     }
@@ -31,6 +36,11 @@ final class StrictReader {
     /** Skips bytes that the caller knows to exist. */
     void skip(int length) {
         position += length;
+    }
+
+    /** Continues at a {@link #position} that this reader has had. */
+    void moveTo(int known) {
+        position = known;
     }
 
     MalformedException malformed(String why) {
@@ -80,7 +90,7 @@ final class StrictReader {
         if (remaining() < Long.BYTES) {
             throw malformed("cut short");
         }
-        long value = Wire.fixed64At(array, position);
+        long value = BigEndian.longAt(array, position);
         position += Long.BYTES;
         return value;
     }
@@ -90,18 +100,41 @@ final class StrictReader {
         if (remaining() < Integer.BYTES) {
             throw malformed("cut short");
         }
-        int value = Wire.fixed32At(array, position);
+        int value = BigEndian.intAt(array, position);
         position += Integer.BYTES;
         return value;
     }
 
+    /** In an array of their own. */
     Bytes bytes(int length) {
+        int from = pass(length);
+        return Bytes.owning(Arrays.copyOfRange(array, from, position));
+    }
+
+    /** As a {@link Bytes#partOf} the array. */
+    Bytes part(int length) {
+        return partFrom(pass(length));
+    }
+
+    /** What was read since that position, as a {@link Bytes#partOf} the array. */
+    Bytes partFrom(int known) {
+        return Bytes.partOf(array, known, position - known);
+    }
+
+    /** Passes over the next so many bytes if they are the expected ones. */
+    boolean passIfEqual(int length, Bytes expected) {
+        boolean equal = length <= remaining() && expected.isAt(array, position, length);
+        position += equal ? length : 0;
+        return equal;
+    }
+
+    /** Returns the position at which the bytes begin. */
+    int pass(int length) {
         if (remaining() < length) {
             throw malformed("cut short: " + length + " bytes announced, " + remaining() + " left");
         }
-        Bytes copy = Bytes.owning(Arrays.copyOfRange(array, position, position + length));
         position += length;
-        return copy;
+        return position - length;
     }
 
     void end() {

@@ -42,7 +42,7 @@ public final class VersionRules {
      * Counters merge their contents, and of the type latest only one sibling stays.
      */
     public VersionedObject merge(VersionedObject a, VersionedObject b) {
-        if (a == b || a.knownEqual(b)) {
+        if (a.knownEqual(b)) {
             return a;
         }
         if (a.counter() != null && b.counter() != null) {
@@ -196,7 +196,7 @@ public final class VersionRules {
     private StoredRecord recordOf(
             @Nullable StoredRecord local, Key key, CausalContext past, Sibling[] siblings, Dot dot, int nowSeconds) {
         long from = ownFrom(local, dot);
-        Check.state(from <= dot.sequence(), "dot %s is older than the record's own interval from %s", dot, from);
+        Check.state(from <= dot.sequence(), "dot %s is older than the record's own interval", dot);
         CausalContext context = past.withInterval(dot.actor(), from, dot.sequence(), nowSeconds);
         VersionedObject object = new VersionedObject(context, siblings);
         if (context.entryCount() > CONTEXT_ENTRIES_KEPT) {
@@ -352,6 +352,9 @@ public final class VersionRules {
      * traffic.
      */
     public boolean sameDots(VersionedObject a, VersionedObject b) {
+        if (a.knownEqual(b)) {
+            return true;
+        }
         Sibling[] left = a.siblingArray();
         Sibling[] right = b.siblingArray();
         if (left.length != right.length) {

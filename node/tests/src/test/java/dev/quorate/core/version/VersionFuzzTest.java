@@ -3,6 +3,7 @@ package dev.quorate.core.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Fuzzing;
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -116,7 +117,7 @@ class VersionFuzzTest {
         CRC32C crc = new CRC32C();
         crc.update(sealed, 1, 1);
         crc.update(sealed, 6, sealed.length - 6);
-        Wire.fixed32(sealed, 2, (int) crc.getValue());
+        BigEndian.putInt(sealed, 2, (int) crc.getValue());
         return sealed;
     }
 }
