@@ -63,12 +63,12 @@ public record NodeEnvironment(
 
     /** @param first the ring to use until a later one is read from disk or received */
     public NodeContext context(NodeId self, RingState first) {
-        DeadlineWheel timers = new DeadlineWheel(clock, loop);
+        ClusterClock time = new ClusterClock(clock, metrics);
+        DeadlineWheel timers = new DeadlineWheel(time, loop);
         metrics.gauge("deadlines_kept", "Pending timeouts", timers::size);
-        PeerCalls peers = new PeerCalls(transport, timers, clock, metrics);
+        PeerCalls peers = new PeerCalls(transport, timers, time, metrics);
         CurrentRing ring = new CurrentRing(first);
         peers.exclude(peer -> ring.state().isVacant(peer));
-        return new NodeContext(
-                self, ring, storage, peers, new ClusterClock(clock, metrics), loop, timers, random, metrics);
+        return new NodeContext(self, ring, storage, peers, time, loop, timers, random, metrics);
     }
 }

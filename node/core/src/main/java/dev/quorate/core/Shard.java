@@ -319,12 +319,12 @@ public final class Shard {
 
     /** @param timeout null for the default; shortened to the maximum */
     CompletionStage<Result<ClientAnswer>> get(ClientGet get, @Nullable Duration timeout) {
-        return admitted(timeout, (left, done) -> coordinator.get(get, left, done));
+        return admittedForKey(timeout, (left, done) -> coordinator.get(get, left, done));
     }
 
     /** @param timeout null for the default; shortened to the maximum */
     CompletionStage<Result<ClientAnswer>> write(ClientWrite write, @Nullable Duration timeout) {
-        return admitted(timeout, (left, done) -> {
+        return admittedForKey(timeout, (left, done) -> {
             prepareStamps();
             coordinator.write(write, left, done);
         });
@@ -359,10 +359,18 @@ public final class Shard {
             answer.accept(new PeerReply.Refused(stale ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY));
             return;
         }
-        if (node.time().isCurrent()) {
-            answerPeer(from, request, timeout, answer);
-        } else {
-            afterPoll(bounded(timeout), left -> answerPeer(from, request, left, answer));
+        // The other requests may measure how long their own work takes.
+        if (request instanceof PeerRequest.Keyed && !(request instanceof PeerRequest.QueryPage)) {
+            node.time().hold();
+        }
+        try {
+            if (node.time().isCurrent()) {
+                answerPeer(from, request, timeout, answer);
+            } else {
+                afterPoll(bounded(timeout), left -> answerPeer(from, request, left, answer));
+            }
+        } finally {
+            node.time().release();
         }
     }
 
@@ -448,6 +456,17 @@ public final class Shard {
         return reply instanceof PeerReply.Refused || capacity.hasRoomForPeer(reply.valueBytes())
                 ? reply
                 : PeerReply.Refused.OVERLOADED;
+    }
+
+    /** The first steps of an operation on one key share one reading of the clock (clocks.md Z7). */
+    private <A> CompletionStage<Result<A>> admittedForKey(
+            @Nullable Duration timeout, BiConsumer<Duration, Consumer<Result<A>>> operation) {
+        node.time().hold();
+        try {
+            return admitted(timeout, operation);
+        } finally {
+            node.time().release();
+        }
     }
 
     private <A> CompletionStage<Result<A>> admitted(

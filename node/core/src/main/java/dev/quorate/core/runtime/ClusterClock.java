@@ -19,6 +19,7 @@ public final class ClusterClock implements Clock {
     public static final long ANY_DOUBT = Long.MAX_VALUE;
 
     private static final int MAX_WAITING = 16_384;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** The times of two healthy nodes differ by no more than this. */
     private static final long MOST_SPREAD_MILLIS = 2 * TOLERANCE_MILLIS;
@@ -78,6 +79,7 @@ public final class ClusterClock implements Clock {
     private record Lead(long originMillis, long heardNanos) {}
 
     private final Clock machine;
+    private final HeldClock readings;
     private final Metrics.Counter notHeld;
     private final Metrics.Counter leads;
     private final List<Runnable> waiting = new ArrayList<>();
@@ -95,20 +97,33 @@ public final class ClusterClock implements Clock {
 
     public ClusterClock(Clock machine, Metrics metrics) {
         this.machine = machine;
+        this.readings = new HeldClock(machine);
         this.leads = metrics.counter(
                 "clock_doubts_total", "Times that a peer was so far ahead that this node doubted its time");
         this.notHeld = metrics.counter(
                 "clock_waits_refused_total", "Requests that could not wait for a poll of the clocks: too many");
     }
 
+    /**
+     * Until {@link #release}, the time stays what it is at its next reading (clocks.md Z7). Call it after a request has arrived, and only for the steps that
+     * follow at once: they must neither take in another message nor measure their own duration.
+     */
+    public void hold() {
+        readings.hold();
+    }
+
+    public void release() {
+        readings.release();
+    }
+
     @Override
     public long nanos() {
-        return machine.nanos();
+        return readings.nanos();
     }
 
     @Override
     public long wallMillis() {
-        long wallMillis = machine.wallMillis();
+        long wallMillis = readings.wallMillis();
         if (setting.slackMillis() == ANY_SLACK) {
             return wallMillis;
         }
@@ -117,20 +132,20 @@ public final class ClusterClock implements Clock {
     }
 
     public long monotonicMillis() {
-        return Math.floorDiv(machine.nanos(), 1_000_000);
+        return Math.floorDiv(nanos(), NANOS_PER_MILLI);
     }
 
     /** The present origin of the machine's wall clock. A pause between reading the two clocks makes it too low, so the highest of three counts. */
     public long machineOriginMillis() {
         long highest = Long.MIN_VALUE;
         for (int i = 0; i < 3; i++) {
-            highest = Math.max(highest, machine.wallMillis() - monotonicMillis());
+            highest = Math.max(highest, machine.wallMillis() - Math.floorDiv(machine.nanos(), NANOS_PER_MILLI));
         }
         return highest;
     }
 
     public ClockReading reading() {
-        return new ClockReading(machine.wallMillis(), wallMillis(), isConfirmed());
+        return new ClockReading(readings.wallMillis(), wallMillis(), isConfirmed());
     }
 
     private boolean isConfirmed() {
@@ -139,7 +154,10 @@ public final class ClusterClock implements Clock {
 
     /** The time that answers to peers carry; 0 if this node does not vouch for it. */
     public long confirmedMillis() {
-        return isConfirmed() ? wallMillis() : 0;
+        hold();
+        long confirmedMillis = isConfirmed() ? wallMillis() : 0;
+        release();
+        return confirmedMillis;
     }
 
     /**
@@ -214,7 +232,7 @@ public final class ClusterClock implements Clock {
         return isKnown()
                 && !leadAwaitsPoll
                 && (setting.slackMillis() == ANY_SLACK
-                        || machine.wallMillis() - monotonicMillis() - setting.machineOriginMillis()
+                        || readings.wallMillis() - monotonicMillis() - setting.machineOriginMillis()
                                 <= TOLERANCE_MILLIS);
     }
 
