@@ -7,6 +7,7 @@ import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,9 @@ final class Frames {
 
     static long encodedBytes(WriteBatch batch) {
         long bytes = BATCH_OVERHEAD;
-        for (WriteBatch.TableMutation change : batch.changes()) {
+        List<WriteBatch.TableMutation> changes = batch.changes();
+        for (int i = 0; i < changes.size(); i++) {
+            WriteBatch.TableMutation change = changes.get(i);
             Bytes value = change.value();
             bytes += CHANGE_OVERHEAD + change.key().length() + (value == null ? 0 : value.length());
         }
@@ -72,8 +75,10 @@ final class Frames {
     }
 
     static void putBatch(ByteBuffer target, WriteBatch batch) {
-        target.putInt(batch.changes().size());
-        for (WriteBatch.TableMutation change : batch.changes()) {
+        List<WriteBatch.TableMutation> changes = batch.changes();
+        target.putInt(changes.size());
+        for (int i = 0; i < changes.size(); i++) {
+            WriteBatch.TableMutation change = changes.get(i);
             Bytes value = change.value();
             target.put((byte) change.table().id());
             target.putShort((short) change.key().length());

@@ -94,6 +94,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     private final Checkpoints checkpoints;
     private final Reads.OfLoop reads;
     private final boolean hadSeveralLoops;
+    private final long largestBatchBytes;
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     // Of the loop.
@@ -113,6 +114,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         this.checkpoints = shared.checkpoints;
         this.reads = shared.reads.ofLoop(loop);
         this.hadSeveralLoops = shared.tables.hasSeveralLoops();
+        this.largestBatchBytes = config.largestBatchBytes();
         this.appender = log.appender(loop, metrics);
         this.memory = memory;
         this.checkpointLsn = shared.flushedLsn();
@@ -417,7 +419,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
 
     @Override
     public long largestBatchBytes() {
-        return config.largestBatchBytes();
+        return largestBatchBytes;
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class MemoryTable {
     private final List<NewestChanges> tables;
     // Of combining tables only the sum is kept: at most one entry per leaf, whatever is written.
     private final LeafSums leaves = new LeafSums();
+    private long bytes;
     private long writtenBytes;
     private long lastLsn;
     private boolean frozen;
@@ -47,6 +48,7 @@ public final class MemoryTable {
     void beginAgain() {
         tables.forEach(NewestChanges::clear);
         leaves.clear();
+        bytes = 0;
         writtenBytes = 0;
         lastLsn = 0;
         frozen = false;
@@ -75,13 +77,17 @@ public final class MemoryTable {
     }
 
     public void apply(long lsn, WriteBatch batch) {
-        for (TableMutation change : batch.changes()) {
+        List<TableMutation> changes = batch.changes();
+        for (int i = 0; i < changes.size(); i++) {
+            TableMutation change = changes.get(i);
             Bytes value = change.value();
             if (change.table().combining() && value != null) {
-                LeafDelta delta = LeafDelta.of(change.key(), value);
-                leaves.add(delta.leaf(), delta.xor(), delta.count());
+                leaves.add(LeafDelta.leafOf(change.key()), LeafDelta.xorOf(value), LeafDelta.countOf(value));
             } else {
-                tables.get(change.table().ordinal()).put(change);
+                NewestChanges newest = tables.get(change.table().ordinal());
+                long before = newest.bytes();
+                newest.put(change);
+                bytes += newest.bytes() - before;
             }
             writtenBytes += payloadBytes(change);
         }
@@ -138,11 +144,7 @@ public final class MemoryTable {
 
     /** On the heap, with overhead, without the leaves: these are bounded. */
     public long bytes() {
-        long sum = 0;
-        for (NewestChanges changes : tables) {
-            sum += changes.bytes();
-        }
-        return sum;
+        return bytes;
     }
 
     /** All that was ever applied, also what was overwritten since: roughly what the log holds for this table. */

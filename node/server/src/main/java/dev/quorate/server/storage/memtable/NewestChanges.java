@@ -147,7 +147,7 @@ final class NewestChanges implements SortedIndex.Keys {
         int at = offset(address);
         INT.set(chunk, at + VALUE_LENGTH_AT, value == null ? DELETED : length);
         if (value != null) {
-            System.arraycopy(value.unsafeArray(), 0, chunk, at + KEY_AT + key.length, length);
+            value.putInto(chunk, at + KEY_AT + key.length);
         }
     }
 

@@ -63,14 +63,17 @@ final class MappedRun implements AutoCloseable {
         return window(at).getLong(offset(at));
     }
 
+    int bigEndianInt(long at) {
+        return window(at).getInt(offset(at));
+    }
+
     /** LMDB writes its own numbers in the byte order of the machine. */
     long nativeLong(long at) {
         return SWAPS ? Long.reverseBytes(bigEndianLong(at)) : bigEndianLong(at);
     }
 
     int nativeInt(long at) {
-        int value = window(at).getInt(offset(at));
-        return SWAPS ? Integer.reverseBytes(value) : value;
+        return SWAPS ? Integer.reverseBytes(bigEndianInt(at)) : bigEndianInt(at);
     }
 
     /** Without a sign. */

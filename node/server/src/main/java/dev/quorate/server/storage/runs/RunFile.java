@@ -98,12 +98,7 @@ public final class RunFile implements Run {
 
     @Override
     public @Nullable ByteBuffer bucketIndex(KeyHash hash) {
-        return valueFor(bucketIndexes, hash.high(), hash.low());
-    }
-
-    private @Nullable ByteBuffer valueFor(RunTable table, long high, long low) {
-        RunTable.SpanValue value = table.ceiling(high, low);
-        return value == null ? null : RunTable.untagged(value.tagged(), info.id());
+        return bucketIndexes.untaggedCeiling(hash.high(), hash.low(), info.id());
     }
 
     /** @throws DamagedBlockException if no sound block covers the hash; the store has then learnt of the damage */
@@ -148,7 +143,7 @@ public final class RunFile implements Run {
     }
 
     private @Nullable Block listedBlock(long high, long low) {
-        ByteBuffer value = valueFor(blocks, high, low);
+        ByteBuffer value = blocks.untaggedCeiling(high, low, info.id());
         return value == null ? null : Block.verified(value);
     }
 

@@ -139,7 +139,9 @@ public final class RunReader {
     @SuppressWarnings("ReferenceEquality")
     private @Nullable Bytes newest(RunRange root, long high, long low, RunCounts counted) {
         for (RunRange range = root; range != null; range = range.towards(high)) {
-            for (Run run : range.runs()) {
+            List<Run> runs = range.runs();
+            for (int i = 0; i < runs.size(); i++) {
+                Run run = runs.get(i);
                 if (run.mayHold(high, low)) {
                     counted.blocksRead.increment();
                     Bytes record = run.get(this, high, low);

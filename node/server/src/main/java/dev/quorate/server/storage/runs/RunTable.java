@@ -91,13 +91,30 @@ final class RunTable {
     SpanValue ceiling(long high, long low) {
         try {
             long node = search(high, low);
-            long value = (file.nativeShort(node + NODE_FLAGS_AT) & ON_OWN_PAGES) == 0
-                    ? node + VALUE_AT
-                    : file.nativeLong(node + VALUE_AT) * pageBytes + PAGE_HEADER_BYTES;
-            return new SpanValue(keyOf(node), file.slice(value, file.nativeInt(node)));
+            return new SpanValue(keyOf(node), file.slice(valueOf(node), file.nativeInt(node)));
         } catch (IndexOutOfBoundsException damaged) {
             return null;
         }
+    }
+
+    /** The {@link #untagged} value of the {@link #ceiling}, which is all that a get needs of it. */
+    @Nullable
+    ByteBuffer untaggedCeiling(long high, long low, long runId) {
+        try {
+            long node = search(high, low);
+            long value = valueOf(node);
+            return file.bigEndianInt(value) == (int) runId
+                    ? file.slice(value + TAG_BYTES, file.nativeInt(node) - TAG_BYTES)
+                    : null;
+        } catch (IndexOutOfBoundsException damaged) {
+            return null;
+        }
+    }
+
+    private long valueOf(long node) {
+        return (file.nativeShort(node + NODE_FLAGS_AT) & ON_OWN_PAGES) == 0
+                ? node + VALUE_AT
+                : file.nativeLong(node + VALUE_AT) * pageBytes + PAGE_HEADER_BYTES;
     }
 
     /** The number of entries. Damage gives any number. */
