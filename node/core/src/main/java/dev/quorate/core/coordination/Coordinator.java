@@ -150,13 +150,8 @@ public final class Coordinator {
             return;
         }
         boolean linearizable = registers.serves(key);
-        Consumer<Result<GetAnswer>> answer = dated.ofRead(
-                linearizable,
-                result -> done.accept(result.match(
-                        answered -> clockGate.refuses(answered.object())
-                                ? Result.<ClientAnswer>failed(clockGate.failure())
-                                : gate.answer(key, hash, answered),
-                        Result::<ClientAnswer>failed)));
+        Consumer<Result<GetAnswer>> answer =
+                dated.ofRead(linearizable, result -> done.accept(toClient(key, hash, result)));
         List<NodeId> owners = ownership.owners(key, hash);
         if (linearizable) {
             registers.get(command, hash, timeout, answer);
@@ -175,6 +170,15 @@ public final class Coordinator {
                 }
             });
         }
+    }
+
+    private Result<ClientAnswer> toClient(Key key, KeyHash hash, Result<GetAnswer> result) {
+        if (!(result instanceof Result.Answered<GetAnswer> read)) {
+            return result.failedAlike();
+        }
+        return clockGate.refuses(read.answer().object())
+                ? Result.failed(clockGate.failure())
+                : gate.answer(key, hash, read.answer());
     }
 
     private void read(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
@@ -233,7 +237,7 @@ public final class Coordinator {
             return false;
         }
         RequestLedger.KnownWrite earlier =
-                command.attempt() > 1 ? ledger.find(command, hash, local.nowSeconds()) : null;
+                command.attempt() > 1 ? ledger.find(ledger.idOf(command, hash), local.nowSeconds()) : null;
         boolean datedEarly = earlier != null && node.time().hasLeaptSince(earlier.sinceNanos());
         if (!datedEarly && !node.time().isBehind()) {
             return false;
@@ -272,7 +276,9 @@ public final class Coordinator {
         Consumer<Result<WriteAnswer>> answer = dated.ofWrite(
                 command,
                 result -> done.accept(
-                        result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed)));
+                        result instanceof Result.Answered<WriteAnswer> written
+                                ? gate.answer(key, hash, written.answer())
+                                : result.failedAlike()));
         long waitMillis = millisBefore(command.window(), timeout);
         if (waitMillis <= 0) {
             routeWhenOwnersAnswer(command, hash, timeout, answer);

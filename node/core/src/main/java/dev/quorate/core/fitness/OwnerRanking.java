@@ -94,7 +94,8 @@ public final class OwnerRanking {
     }
 
     private boolean areAllFit(List<NodeId> owners) {
-        for (NodeId owner : owners) {
+        for (int i = 0; i < owners.size(); i++) {
+            NodeId owner = owners.get(i);
             if (owner.equals(node.self()) ? monitor.share() < OwnerOrder.FULL_SHARE : !peers.isFit(owner)) {
                 return false;
             }

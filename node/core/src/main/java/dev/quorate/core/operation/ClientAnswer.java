@@ -40,8 +40,8 @@ public record ClientAnswer(
 
     public long valueBytes() {
         long bytes = 0;
-        for (Sibling sibling : siblings) {
-            bytes += sibling.value().length();
+        for (int i = 0; i < siblings.size(); i++) {
+            bytes += siblings.get(i).value().length();
         }
         return bytes;
     }

@@ -22,6 +22,14 @@ public sealed interface Result<A> {
 
     <T> T match(Function<? super A, ? extends T> answered, Function<? super Failure, ? extends T> failed);
 
+    /** The same failure as the result of another operation. Call it only on a failure. */
+    default <B> Result<B> failedAlike() {
+        if (this instanceof Failed<A> own) {
+            return failed(own.failure());
+        }
+        throw new IllegalStateException("an answer is no failure");
+    }
+
     static <A> Result<A> of(A answer) {
         return new Answered<>(answer);
     }

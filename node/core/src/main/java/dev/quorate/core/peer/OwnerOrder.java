@@ -3,7 +3,6 @@ package dev.quorate.core.peer;
 import dev.quorate.core.model.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -44,8 +43,8 @@ public final class OwnerOrder {
     /** Lateness is relative, so no owner is late if all lag alike, as they do for a caller that was paused itself. */
     public static boolean isLate(Owner owner, List<Owner> owners) {
         long least = owner.lagNanos;
-        for (Owner other : owners) {
-            least = Math.min(least, other.lagNanos);
+        for (int i = 0; i < owners.size(); i++) {
+            least = Math.min(least, owners.get(i).lagNanos);
         }
         return owner.lagNanos > FLOOR_NANOS + 2 * least;
     }
@@ -59,15 +58,20 @@ public final class OwnerOrder {
     public static List<Integer> order(List<Owner> owners, int draw, boolean linearizable) {
         int best = bestShare(owners);
         List<Integer> places = new ArrayList<>(owners.size());
-        for (int place = 0; place < owners.size(); place++) {
-            places.add(place);
+        long[] ranks = new long[owners.size()];
+        for (int place = 0; place < ranks.length; place++) {
+            Owner owner = owners.get(place);
+            // From the highest bits to the lowest, the reasons against an owner by their weight.
+            ranks[place] = (isLate(owner, owners) ? 1L << (Integer.SIZE + 2) : 0)
+                    + ((long) owner.tries << 2)
+                    + (draw * best >= FULL_SHARE * owner.share ? 2 : 0)
+                    + (owner.far && !linearizable ? 1 : 0);
+            int at = place;
+            while (at > 0 && ranks[places.get(at - 1)] > ranks[place]) {
+                at--;
+            }
+            places.add(at, place);
         }
-        places.sort(Comparator.comparing(
-                owners::get,
-                Comparator.<Owner, Boolean>comparing(owner -> isLate(owner, owners))
-                        .thenComparingInt(Owner::tries)
-                        .thenComparing(owner -> draw * best >= FULL_SHARE * owner.share)
-                        .thenComparing(owner -> owner.far && !linearizable)));
         return places;
     }
 
@@ -78,7 +82,8 @@ public final class OwnerOrder {
 
     private static int bestShare(List<Owner> owners) {
         int best = 0;
-        for (Owner owner : owners) {
+        for (int i = 0; i < owners.size(); i++) {
+            Owner owner = owners.get(i);
             best = isLate(owner, owners) ? best : Math.max(best, owner.share);
         }
         return best;

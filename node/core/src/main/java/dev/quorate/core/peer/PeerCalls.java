@@ -5,10 +5,7 @@ import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -75,17 +72,28 @@ public final class PeerCalls {
         TIMEOUT
     }
 
-    private static final class Pending {
+    /** Runs at its timeout. */
+    private final class Pending extends CallsById.NumberedCall<Pending> implements Runnable {
         final Waiter waiter;
         final NodeId peer;
-        final PeerHealth.Health health;
+        final PeerHealth.Health known;
         long connection;
         DeadlineWheel.Handle timeout = DeadlineWheel.Handle.NONE;
 
-        Pending(Waiter waiter, NodeId peer, PeerHealth.Health health) {
+        Pending(long id, Waiter waiter, NodeId peer) {
+            super(id);
             this.waiter = waiter;
             this.peer = peer;
-            this.health = health;
+            this.known = health.peer(peer);
+        }
+
+        @Override
+        public void run() {
+            if (pending.remove(this)) {
+                timeouts.increment();
+                health.timedOut(known, id);
+                waiter.failed(CallFailure.TIMEOUT);
+            }
         }
     }
 
@@ -94,8 +102,7 @@ public final class PeerCalls {
     private final Clock clock;
     private final AwakeClock awake;
     private final PeerHealth health;
-    // Insertion order, so that a lost connection fails its calls in the same order on every run.
-    private final Map<Long, Pending> pending = new LinkedHashMap<>();
+    private final CallsById<Pending> pending = new CallsById<>();
     private final Metrics.Counter overflows;
     private final Metrics.Counter strays;
     private final Metrics.Counter timeouts;
@@ -176,12 +183,12 @@ public final class PeerCalls {
      * @param ownSyncNanos how long this node's syncs take, or 0 if no peer could stand in for it
      */
     public boolean maySpare(List<NodeId> owners, int needed, long ownSyncNanos) {
-        List<NodeId> neededPeers = owners.subList(1, Math.min(needed, owners.size()));
+
         for (int place = 1; place < owners.size(); place++) {
             if (!isFit(owners.get(place))) {
                 return false;
             }
-            if (place >= needed && health.writesFaster(health.peer(owners.get(place)), neededPeers, ownSyncNanos)) {
+            if (place >= needed && health.writesFaster(health.peer(owners.get(place)), owners, needed, ownSyncNanos)) {
                 return false;
             }
         }
@@ -298,33 +305,27 @@ public final class PeerCalls {
             return;
         }
         long id = ++nextOperationId;
-        Pending call = new Pending(waiter, peer, health.peer(peer));
-        pending.put(id, call);
+        Pending call = new Pending(id, waiter, peer);
+        pending.add(call);
         call.connection = deferred
                 ? transport.sendDeferred(peer, id, request, timeout)
                 : transport.send(peer, id, request, timeout);
         if (call.connection == PeerTransport.NOT_SENT) {
-            pending.remove(id);
+            pending.remove(call);
             waiter.failed(CallFailure.NOT_SENT);
             return;
         }
         if (call.connection == PeerTransport.TOO_LARGE) {
             // The answer that the peer would give if it could read the request.
-            pending.remove(id);
+            pending.remove(call);
             waiter.answered(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
             return;
         }
-        health.asked(call.health);
+        health.asked(call.known);
         if (!deferred) {
-            health.awaited(call.health, id, request);
+            health.awaited(call.known, id, request);
         }
-        call.timeout = wheel.after(timeout, () -> {
-            if (pending.remove(id) != null) {
-                timeouts.increment();
-                health.timedOut(call.health, id);
-                waiter.failed(CallFailure.TIMEOUT);
-            }
-        });
+        call.timeout = wheel.after(timeout, call);
     }
 
     /** The same with two callbacks, of which exactly one is called. */
@@ -360,26 +361,20 @@ public final class PeerCalls {
             health.heard(health.peer(peer));
             return;
         }
-        pending.remove(operationId);
+        pending.remove(call);
         call.timeout.cancel();
-        health.answered(call.health, operationId, reply);
-        lastAnswerNanos = call.health.heardAtNanos();
+        health.answered(call.known, operationId, reply);
+        lastAnswerNanos = call.known.heardAtNanos();
         call.waiter.answered(reply);
     }
 
     /** The transport has given the connection up: its unanswered calls fail. */
     public void onConnectionLost(NodeId peer, long connection) {
-        List<Pending> lost = new ArrayList<>();
-        pending.values().removeIf(call -> {
-            boolean onIt = call.connection == connection && call.peer.equals(peer);
-            if (onIt) {
-                lost.add(call);
-            }
-            return onIt;
-        });
+        List<Pending> lost = pending.matching(call -> call.connection == connection && call.peer.equals(peer));
         for (Pending call : lost) {
+            pending.remove(call);
             call.timeout.cancel();
-            health.gaveUp(call.health);
+            health.gaveUp(call.known);
         }
         health.connectionLost(peer);
         for (Pending call : lost) {

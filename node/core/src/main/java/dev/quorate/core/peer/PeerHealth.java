@@ -180,11 +180,11 @@ final class PeerHealth {
                 : first.isPreferredTo(second, comparedAtNanos);
     }
 
-    /** Whether the peer stores writes much faster than one of the others, or than this node, whose syncs take so long. */
-    boolean writesFaster(Health one, List<NodeId> others, long ownSyncNanos) {
+    /** Whether the peer stores writes much faster than one of the first {@code needed} owners. The very first is this node, whose syncs take so long. */
+    boolean writesFaster(Health one, List<NodeId> owners, int needed, long ownSyncNanos) {
         long nowNanos = clock.nanos();
-        for (NodeId other : others) {
-            if (one.writePace.isPreferredTo(peer(other).writePace, nowNanos)) {
+        for (int place = 1; place < needed; place++) {
+            if (one.writePace.isPreferredTo(peer(owners.get(place)).writePace, nowNanos)) {
                 return true;
             }
         }

@@ -170,7 +170,7 @@ public final class LocalReplica {
     /** Whether this node, which has stored a conditional or plain write with these dots, knows another value of the key (rules.md W3). */
     public Contest contest(Key key, KeyHash hash, VersionedObject held, List<Dot> written) {
         // Nearly every write finds only itself.
-        if (!held.dots().equals(written)) {
+        if (!held.hasDots(written)) {
             List<Sibling> shown = lifetimes.shown(held);
             if (shown.stream().anyMatch(sibling -> !written.contains(sibling.dot()))) {
                 return Contest.CONTESTED;

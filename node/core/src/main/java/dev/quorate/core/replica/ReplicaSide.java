@@ -95,8 +95,9 @@ public final class ReplicaSide {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
             return;
         }
-        for (Sibling sibling : request.object().siblings()) {
-            hybridClock.observe(sibling.hybridTime());
+        List<Sibling> siblings = request.object().siblings();
+        for (int i = 0; i < siblings.size(); i++) {
+            hybridClock.observe(siblings.get(i).hybridTime());
         }
         if (request.cause() == PeerRequest.Cause.CLIENT && request.moveAttempt() == null) {
             local.work().written(hash, request.object().valueBytes(), 1);

@@ -1,5 +1,6 @@
 package dev.quorate.core.runtime;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,20 +16,30 @@ public final class Watched {
 
     public static <T extends @Nullable Object> void whenComplete(
             CompletionStage<T> stage, EventLoop loop, BiConsumer<@Nullable T, @Nullable Throwable> reaction) {
-        stage.whenComplete((value, failure) -> {
-            try {
-                Error error = errorIn(failure);
-                if (error != null) {
-                    throw error;
-                }
-                reaction.accept(value, failure);
-            } catch (RuntimeException | Error defect) {
-                loop.execute(() -> {
-                    throw defect;
-                });
-                throw defect;
+        // Most reads of storage are complete at once, and need no dependent stage.
+        if (stage instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) {
+            react(loop, reaction, future.getNow(null), null);
+        } else {
+            stage.whenComplete((value, failure) -> react(loop, reaction, value, failure));
+        }
+    }
+
+    private static <T extends @Nullable Object> void react(
+            EventLoop loop,
+            BiConsumer<@Nullable T, @Nullable Throwable> reaction,
+            @Nullable T value,
+            @Nullable Throwable failure) {
+        try {
+            Error error = errorIn(failure);
+            if (error != null) {
+                throw error;
             }
-        });
+            reaction.accept(value, failure);
+        } catch (RuntimeException | Error defect) {
+            loop.execute(() -> {
+                throw defect;
+            });
+        }
     }
 
     /** The failure itself or the first of its causes that is an {@link Error}; null if none is. */

@@ -51,13 +51,17 @@ public final class ShardStorage implements Storage {
 
     @Override
     public CompletionStage<Durable> commit(WriteBatch batch) {
+        return shared().commit(batch.touches(Table.META) ? withStoredKeys(batch) : batch);
+    }
+
+    private WriteBatch withStoredKeys(WriteBatch batch) {
         WriteBatch own = new WriteBatch();
         for (WriteBatch.TableMutation change : batch.changes()) {
             own.changes()
                     .add(new WriteBatch.TableMutation(
                             change.table(), stored(change.table(), change.key()), change.value()));
         }
-        return shared().commit(own);
+        return own;
     }
 
     @Override

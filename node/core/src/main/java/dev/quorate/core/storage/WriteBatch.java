@@ -48,6 +48,15 @@ public final class WriteBatch {
         return andPut(Table.MERKLE, delta.key(), delta.value());
     }
 
+    boolean touches(Table table) {
+        for (int i = 0; i < changes.size(); i++) {
+            if (changes.get(i).table() == table) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** In the order in which they were added; a later change of the same key wins. */
     public List<TableMutation> changes() {
         return changes;

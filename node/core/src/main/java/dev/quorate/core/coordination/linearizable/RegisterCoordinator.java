@@ -140,8 +140,8 @@ public final class RegisterCoordinator {
 
         @Override
         public void coordinate(Duration timeout, Consumer<Result<WriteAnswer>> done) {
-            if (entry == null && ledger.find(command, hash, local.nowSeconds()) == null) {
-                entry = ledger.open(command, hash);
+            if (entry == null && ledger.find(ledger.idOf(command, hash), local.nowSeconds()) == null) {
+                entry = ledger.open(ledger.idOf(command, hash), command);
             }
             if (entry == null) {
                 writeHere(command, hash, timeout, done);
@@ -208,9 +208,10 @@ public final class RegisterCoordinator {
             submit(command, hash, RegisterState.NO_WRITER, inDoubt, timeout, done);
             return;
         }
-        RequestLedger.KnownWrite known = ledger.find(command, hash, local.nowSeconds());
+        KeyHash id = ledger.idOf(command, hash);
+        RequestLedger.KnownWrite known = ledger.find(id, local.nowSeconds());
         if (known == null || known.wasReadBy(command)) {
-            attempt(ledger.open(command, hash), command, hash, inDoubt, timeout, done);
+            attempt(ledger.open(id, command), command, hash, inDoubt, timeout, done);
         } else if (!known.isOf(command)) {
             done.accept(Result.failed(Failure.of(Failure.Kind.REQUEST_INVALID)
                     .with("field", "request_id")

@@ -90,7 +90,7 @@ final class ReadAttempt {
     private DeadlineWheel.Handle hedge = DeadlineWheel.Handle.NONE;
     private final boolean sloppy;
     private final ReadTargets targets;
-    private final List<NodeId> corrupt = new ArrayList<>(0);
+    private List<NodeId> corrupt = List.of();
     private ReadPhase phase = ReadPhase.COLLECTING;
     private boolean forRewrite;
     private boolean waitedForRepair;
@@ -290,6 +290,7 @@ final class ReadAttempt {
             return;
         }
         if (refusal == PeerReply.Refusal.CORRUPT) {
+            corrupt = new ArrayList<>(corrupt);
             corrupt.add(replica);
         }
         failed(replica, position);
@@ -360,9 +361,11 @@ final class ReadAttempt {
 
     private void answer() {
         phase = ReadPhase.ANSWERING;
-        List<NodeId> acknowledged = new ArrayList<>(quorum.answers().size());
+        List<ReadQuorum.Answer> answers = quorum.answers();
+        List<NodeId> acknowledged = new ArrayList<>(answers.size());
         VersionedObject all = null;
-        for (ReadQuorum.Answer answer : quorum.answers()) {
+        for (int i = 0; i < answers.size(); i++) {
+            ReadQuorum.Answer answer = answers.get(i);
             acknowledged.add(answer.replica());
             VersionedObject object = answer.object();
             if (object != null) {
@@ -407,10 +410,8 @@ final class ReadAttempt {
             return;
         }
         finish(Result.of(answer));
-        if (all != null) {
-            for (ReadQuorum.Answer given : quorum.answers()) {
-                repairIfStale(given.replica(), given.object(), all);
-            }
+        for (int i = 0; all != null && i < answers.size(); i++) {
+            repairIfStale(answers.get(i).replica(), answers.get(i).object(), all);
         }
         compareOthers();
     }

@@ -56,7 +56,8 @@ final class ReadTargets {
         }
         int firstPeer = ordered.size();
         int firstFar = firstPeer;
-        for (NodeId owner : owners) {
+        for (int position = 0; position < owners.size(); position++) {
+            NodeId owner = owners.get(position);
             if (!owner.equals(self) && view.isReachable(owner)) {
                 boolean near = view.isNear(owner);
                 int place = near ? firstPeer : firstFar;

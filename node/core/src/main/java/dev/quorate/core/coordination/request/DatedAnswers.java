@@ -39,11 +39,16 @@ public final class DatedAnswers {
      * @param showsTime whether the answer has the time even if no value expires
      */
     public Consumer<Result<GetAnswer>> ofRead(boolean showsTime, Consumer<Result<GetAnswer>> done) {
-        return checking(showsTime ? answer -> true : DatedAnswers::expires, Failure.Kind.NODE_STARTING, done);
+        return withholding(
+                showsTime ? result -> result instanceof Result.Answered : DatedAnswers::expires,
+                Failure.Kind.NODE_STARTING,
+                done);
     }
 
-    private static boolean expires(GetAnswer answer) {
-        VersionedObject read = answer.object();
+    private static boolean expires(Result<GetAnswer> result) {
+        VersionedObject read = result instanceof Result.Answered<GetAnswer> answered
+                ? answered.answer().object()
+                : null;
         return read != null && read.siblings().stream().anyMatch(Sibling::expires);
     }
 

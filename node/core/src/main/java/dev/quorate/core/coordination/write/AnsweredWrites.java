@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.write;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
@@ -137,28 +138,29 @@ final class AnsweredWrites {
     }
 
     private static int putDetails(Block page, int start, AnsweredWrite write) {
-        Bytes context = write.effective().encoded();
+        CausalContext context = write.effective();
         Report report = write.report();
         int nodes = report.acknowledged().size() + report.hinted().size();
-        int needed = start + 5 + nodes * Integer.BYTES + context.length();
+        int needed = start + 5 + nodes * Integer.BYTES + context.encodedSize();
         if (needed > page.details.length) {
             page.details = Arrays.copyOf(page.details, Math.max(needed, 2 * page.details.length));
         }
-        ByteBuffer buffer = ByteBuffer.wrap(page.details, start, needed - start);
-        buffer.put((byte) report.primaries())
-                .put((byte) report.contest().ordinal())
-                .put((byte) report.overwrite().ordinal());
-        putNodes(buffer, report.acknowledged());
-        putNodes(buffer, report.hinted());
-        context.putInto(buffer);
-        return needed;
+        byte[] details = page.details;
+        details[start] = (byte) report.primaries();
+        details[start + 1] = (byte) report.contest().ordinal();
+        details[start + 2] = (byte) report.overwrite().ordinal();
+        int position = putNodes(details, start + 3, report.acknowledged());
+        position = putNodes(details, position, report.hinted());
+        return context.writeTo(details, position);
     }
 
-    private static void putNodes(ByteBuffer buffer, List<NodeId> nodes) {
-        buffer.put((byte) nodes.size());
+    private static int putNodes(byte[] details, int start, List<NodeId> nodes) {
+        details[start] = (byte) nodes.size();
+        int position = start + 1;
         for (int i = 0; i < nodes.size(); i++) {
-            buffer.putInt(nodes.get(i).number());
+            position = BigEndian.putInt(details, position, nodes.get(i).number());
         }
+        return position;
     }
 
     private static List<NodeId> getNodes(ByteBuffer buffer) {

@@ -11,33 +11,31 @@ import dev.quorate.core.version.Dot;
  */
 public final class DotMint {
     private final ShardRange range;
-    private Actor self;
-    private long next;
+    private Dot next;
 
     public DotMint(Actor self, ShardRange range) {
         this.range = range;
-        this.self = self;
-        use(self.boot());
+        this.next = new Dot(self, sequenceFrom(1));
     }
 
     /** Continues under a boot number that is on disk. */
     public void use(long boot) {
-        self = new Actor(self.cluster(), self.node(), boot);
-        next = sequenceFrom(1);
+        Actor self = next.actor();
+        next = new Dot(new Actor(self.cluster(), self.node(), boot), sequenceFrom(1));
     }
 
     public long boot() {
-        return self.boot();
+        return next.actor().boot();
     }
 
     /** The dot the next {@link #mint} returns. */
     Dot peek() {
-        return new Dot(self, next);
+        return next;
     }
 
     Dot mint() {
-        Dot dot = peek();
-        next = sequenceFrom(next + 1);
+        Dot dot = next;
+        next = new Dot(dot.actor(), sequenceFrom(dot.sequence() + 1));
         return dot;
     }
 
@@ -51,6 +49,6 @@ public final class DotMint {
      * restore of this node.
      */
     boolean neverMinted(CausalContext seen) {
-        return seen.highest(self) >= next;
+        return seen.highest(next.actor()) >= next.sequence();
     }
 }

@@ -46,7 +46,7 @@ public final class RequestLedger {
         private final KeyHash id;
         private final long content;
         private final long sinceNanos;
-        private final List<Consumer<Result<WriteAnswer>>> followers = new ArrayList<>(0);
+        private List<Consumer<Result<WriteAnswer>>> followers = List.of();
         private @Nullable Dot dot;
         private CausalContext effective = CausalContext.EMPTY;
         private @Nullable WriteAnswer answer;
@@ -131,6 +131,7 @@ public final class RequestLedger {
             if (followers.size() >= MAX_FOLLOWERS) {
                 return false;
             }
+            followers = new ArrayList<>(followers);
             followers.add(follower);
             return true;
         }
@@ -151,10 +152,9 @@ public final class RequestLedger {
         metrics.gauge("request_ids", "Request ids remembered", () -> open.size() + answered.size());
     }
 
-    /** The entry of an earlier attempt; null if this coordinator has none. {@code nowSeconds} since 2020. */
-    public @Nullable KnownWrite find(WriteCommand command, KeyHash hash, int nowSeconds) {
+    /** The entry of an earlier attempt with that {@link #idOf id}; null if this coordinator has none. {@code nowSeconds} since 2020. */
+    public @Nullable KnownWrite find(KeyHash id, int nowSeconds) {
         expire();
-        KeyHash id = idOf(command, hash);
         KnownWrite entry = open.get(id);
         if (entry != null) {
             return entry;
@@ -174,14 +174,14 @@ public final class RequestLedger {
         return entry;
     }
 
-    public KnownWrite open(WriteCommand command, KeyHash hash) {
+    public KnownWrite open(KeyHash id, WriteCommand command) {
         if (open.size() >= MAX_ENTRIES) {
             evictions.increment();
             Iterator<KnownWrite> inOrder = open.values().iterator();
             inOrder.next();
             inOrder.remove();
         }
-        KeyHash id = idOf(command, hash);
+
         KnownWrite entry = new KnownWrite(id, contentOf(command), clock.nanos());
         open.put(id, entry);
         return entry;
@@ -215,10 +215,10 @@ public final class RequestLedger {
         } else if (dot == null && !entry.inDoubt) {
             open.remove(entry.id, entry);
         }
-        List<Consumer<Result<WriteAnswer>>> waiting = List.copyOf(entry.followers);
-        entry.followers.clear();
-        for (Consumer<Result<WriteAnswer>> follower : waiting) {
-            follower.accept(result);
+        List<Consumer<Result<WriteAnswer>>> waiting = entry.followers;
+        entry.followers = List.of();
+        for (int i = 0; i < waiting.size(); i++) {
+            waiting.get(i).accept(result);
         }
     }
 
@@ -226,7 +226,7 @@ public final class RequestLedger {
      * A keyed hash of 128 bits over key and request id, so that two writes practically never share one. Each window makes a write of its own: the result
      * of an earlier attempt could lose to an attempt in between (rules.md T5).
      */
-    private KeyHash idOf(WriteCommand command, KeyHash hash) {
+    public KeyHash idOf(WriteCommand command, KeyHash hash) {
         KeyHash requestId = keyspace.plainHash(new Key(0, command.requestId()));
         AttemptWindow window = command.window();
         long untilMillis = window == null ? 0 : window.untilMillis();
@@ -241,7 +241,7 @@ public final class RequestLedger {
         CRC32C checksum = new CRC32C();
         Mutation mutation = command.mutation();
         Bytes payload = mutation == null ? command.value() : mutation.encoded();
-        checksum.update(payload.unsafeArray());
+        payload.addTo(checksum);
         return (long) payload.length() << 32 | checksum.getValue();
     }
 

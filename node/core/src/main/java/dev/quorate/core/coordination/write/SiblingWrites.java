@@ -106,8 +106,9 @@ final class SiblingWrites implements WriteSemantics {
             return violation;
         }
         int staying = 0;
-        for (Sibling sibling : held.object().siblings()) {
-            if (!effective.covers(sibling.dot())) {
+        List<Sibling> siblings = held.object().siblings();
+        for (int i = 0; i < siblings.size(); i++) {
+            if (!effective.covers(siblings.get(i).dot())) {
                 staying++;
             }
         }
@@ -174,10 +175,6 @@ final class SiblingWrites implements WriteSemantics {
 
     /** A key may hold a value from a clock that was far ahead. A client that picks the latest sibling must still get the later write. */
     private static long latestTimeIn(@Nullable StoredRecord held) {
-        long latest = 0;
-        for (Sibling sibling : held == null ? List.<Sibling>of() : held.object().siblings()) {
-            latest = Math.max(latest, sibling.hybridTime());
-        }
-        return latest;
+        return held == null ? 0 : held.object().latestTime();
     }
 }

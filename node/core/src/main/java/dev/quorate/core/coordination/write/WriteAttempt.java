@@ -273,8 +273,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private @Nullable Failure refuseEarly() {
         List<NodeId> counting = countingOwners();
         int alive = 0;
-        for (NodeId owner : counting) {
-            if (node.reachable(owner)) {
+        for (int position = 0; position < counting.size(); position++) {
+            if (node.reachable(counting.get(position))) {
                 alive++;
             }
         }
@@ -476,7 +476,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
      * mints dots for other keys in between.
      */
     private CausalContext contextOfAnswer(CausalContext effective, Dot dot, VersionedObject stored) {
-        boolean alone = stored.siblingCount() == 1 && stored.dots().get(0).equals(dot);
+        boolean alone =
+                stored.siblingCount() == 1 && stored.siblings().get(0).dot().equals(dot);
         return alone
                 ? local.versions().readContext(stored)
                 : local.versions().answerContext(effective, dot, local.nowSeconds());

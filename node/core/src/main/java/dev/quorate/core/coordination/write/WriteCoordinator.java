@@ -96,9 +96,10 @@ public final class WriteCoordinator {
             new WriteAttempt(this, command, hash, timeout, null, done).begin(retry);
             return;
         }
-        RequestLedger.KnownWrite known = ledger.find(command, hash, local.nowSeconds());
+        KeyHash id = ledger.idOf(command, hash);
+        RequestLedger.KnownWrite known = ledger.find(id, local.nowSeconds());
         if (known == null || known.wasReadBy(command)) {
-            RequestLedger.KnownWrite entry = ledger.open(command, hash);
+            RequestLedger.KnownWrite entry = ledger.open(id, command);
             new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).begin(retry);
             return;
         }
@@ -129,7 +130,7 @@ public final class WriteCoordinator {
             retriesDriven.increment();
             ledger.reopen(known);
             if (semantics.of(local.keyspace().bucketOf(command.key())).rebuildsOnRetry()) {
-                RequestLedger.KnownWrite entry = ledger.open(command, hash);
+                RequestLedger.KnownWrite entry = ledger.open(id, command);
                 new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).beginAgain(known);
             } else {
                 new WriteAttempt(this, command, hash, timeout, known, closing(known, done)).replicateAgain(known);
