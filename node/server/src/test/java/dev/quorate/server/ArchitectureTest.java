@@ -27,6 +27,7 @@ class ArchitectureTest {
     /** Each package may use only those before it. */
     private static final List<String> GRPC_PACKAGES = Stream.of(
                     "grpc",
+                    "grpc.wire",
                     "grpc.monitoring",
                     "grpc.calls",
                     "grpc.peer",
@@ -160,7 +161,7 @@ class ArchitectureTest {
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
-                                "LoopMetrics NodeMonitoring PrometheusText ReportMessages",
+                                "LoopMetrics NodeMonitoring PrometheusText",
                                 "AcceptedConnection CertificateTime CurrentTls TransportSecurity AuditFile AuditLog",
                                 "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess ReplacedData WarmUp")
                         .flatMap(names -> Stream.of(names.split(" ")))

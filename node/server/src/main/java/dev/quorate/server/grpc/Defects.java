@@ -44,13 +44,18 @@ public final class Defects {
         try {
             task.run();
         } catch (RuntimeException thrown) {
-            note(operation, thrown);
-            try {
-                end.run();
-            } catch (RuntimeException again) {
-                // It was already closed.
-                thrown.addSuppressed(again);
-            }
+            confined(operation, thrown, end);
+        }
+    }
+
+    /** The same for a caller that has caught the exception itself, to save the objects of a task that runs for every operation. */
+    public void confined(String operation, RuntimeException thrown, Runnable end) {
+        note(operation, thrown);
+        try {
+            end.run();
+        } catch (RuntimeException again) {
+            // It was already closed.
+            thrown.addSuppressed(again);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.calls;
 import com.google.protobuf.MessageLite;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.wire.WireMessage;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -169,7 +170,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
         // If the client has cancelled the call, gRPC does not report when the answer is gone.
         if (client != null && !over) {
-            owe(client, ((MessageLite) message).getSerializedSize());
+            owe(client, message instanceof WireMessage own ? own.size() : ((MessageLite) message).getSerializedSize());
         }
         super.sendMessage(message);
         lookWhetherTaken();

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.calls;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.wire.WireService;
 import dev.quorate.server.system.LogRateLimit;
 import dev.quorate.server.system.SystemClock;
 import io.grpc.ForwardingServerCallListener;
@@ -13,11 +14,12 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,16 +45,9 @@ public final class UnreadableRequests implements ServerInterceptor {
 
     /** Puts this check before the service. */
     public ServerServiceDefinition inFrontOf(ServerServiceDefinition service) {
-        ServiceDescriptor before = service.getServiceDescriptor();
-        ServiceDescriptor.Builder descriptor =
-                ServiceDescriptor.newBuilder(before.getName()).setSchemaDescriptor(before.getSchemaDescriptor());
-        var methods = service.getMethods().stream()
-                .map(UnreadableRequests::neverFailing)
-                .toList();
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(definition::addMethod);
-        return ServerInterceptors.intercept(definition.build(), this);
+        List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
+        service.getMethods().forEach(method -> methods.add(neverFailing(method)));
+        return ServerInterceptors.intercept(WireService.of(service.getServiceDescriptor(), methods), this);
     }
 
     private static <Q, A> ServerMethodDefinition<Q, A> neverFailing(ServerMethodDefinition<Q, A> method) {

@@ -1,9 +1,8 @@
 package dev.quorate.server.grpc.kv;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
 import dev.quorate.server.grpc.calls.ClientConnection;
+import dev.quorate.server.grpc.wire.WireMessage;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -12,8 +11,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -51,11 +48,11 @@ final class AnswerWriter {
     }
 
     /** The client owes the memory of the message until its socket has taken it, or the stream has ended. */
-    void answer(int streamId, MessageLite message) {
+    void answer(int streamId, WireMessage message) {
         if (!awaitsAnswer(streamId)) {
             return;
         }
-        int size = message.getSerializedSize();
+        int size = message.size();
         ByteBuf data = framed(message, size);
         var unusedHeaders = write(streamId, HEADERS, false);
         var unusedData = http2.encoder().writeData(channel, streamId, data, 0, false, channel.newPromise());
@@ -82,13 +79,9 @@ final class AnswerWriter {
         return http2.encoder().writeHeaders(channel, streamId, headers, 0, endOfStream, channel.newPromise());
     }
 
-    private ByteBuf framed(MessageLite message, int size) {
+    private ByteBuf framed(WireMessage message, int size) {
         byte[] bytes = size <= shortcut.scratch.length ? shortcut.scratch : new byte[size];
-        try {
-            message.writeTo(CodedOutputStream.newInstance(bytes, 0, size));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        message.writeTo(bytes);
         return channel.alloc()
                 .directBuffer(PREFIX_BYTES + size)
                 .writeByte(0)

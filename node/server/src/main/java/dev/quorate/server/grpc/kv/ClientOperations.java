@@ -18,11 +18,8 @@ import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.proto.kv.v1.PipelineRequest;
-import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.access.Denial;
 import dev.quorate.server.grpc.CallAdvice;
-import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.Admission;
@@ -115,8 +112,7 @@ public final class ClientOperations {
         this.shard = core.shards().get(context.loop().index());
         this.context = context;
         this.admission = admission;
-        this.redirects = new Redirects(
-                (bucket, key) -> shard.sendsAway(bucket, ProtoValues.copyOf(key)), context.clock()::nanos);
+        this.redirects = new Redirects(shard::sendsAway, context.clock()::nanos);
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.queryNanos = metrics.histogram("client_query_nanos", "Duration of pages of queries");
@@ -132,24 +128,38 @@ public final class ClientOperations {
     }
 
     /** @param timeout null for the default */
+    void start(
+            CallContext call,
+            KeyRequest request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientAnswer> recipient) {
+        if (request instanceof GetFields get) {
+            get(call, get.decoded(), timeout, requestBytes, recipient);
+        } else {
+            write(call, ((WriteFields) request).decoded(), timeout, requestBytes, recipient);
+        }
+    }
+
+    /** @param timeout null for the default */
     void get(
             CallContext call,
             Result<ClientGet> request,
             @Nullable Duration timeout,
             long requestBytes,
             Recipient<ClientAnswer> recipient) {
-        request.match(
-                get -> passes(call.credential().objectionTo(get), recipient)
-                        && run(
-                                call,
-                                get.touch() == null ? OperationKind.GET : OperationKind.TOUCH,
-                                get.bucket(),
-                                get.key(),
-                                () -> router.get(get, timeout, call.connection()::owedBytes),
-                                timeout,
-                                requestBytes,
-                                recipient),
-                failure -> refuse(failure, recipient));
+        ClientGet get = valid(request, recipient);
+        if (get != null && passes(call.credential().objectionTo(get), recipient)) {
+            run(
+                    call,
+                    get.touch() == null ? OperationKind.GET : OperationKind.TOUCH,
+                    get.bucket(),
+                    get.key(),
+                    () -> router.get(get, timeout, call.connection()::owedBytes),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
     }
 
     /** @param timeout null for the default */
@@ -159,19 +169,19 @@ public final class ClientOperations {
             @Nullable Duration timeout,
             long requestBytes,
             Recipient<ClientAnswer> recipient) {
-        (call.repeated() ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request)
-                .match(
-                        write -> passes(call.credential().objectionTo(write), recipient)
-                                && run(
-                                        call,
-                                        OperationKind.of(write),
-                                        write.bucket(),
-                                        write.key(),
-                                        () -> router.write(write, timeout),
-                                        timeout,
-                                        requestBytes,
-                                        recipient),
-                        failure -> refuse(failure, recipient));
+        ClientWrite write = valid(
+                call.repeated() ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request, recipient);
+        if (write != null && passes(call.credential().objectionTo(write), recipient)) {
+            run(
+                    call,
+                    OperationKind.of(write),
+                    write.bucket(),
+                    write.key(),
+                    () -> router.write(write, timeout),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
     }
 
     /** @param timeout null for the default */
@@ -181,18 +191,18 @@ public final class ClientOperations {
             @Nullable Duration timeout,
             long requestBytes,
             Recipient<ClientQuery.QueryAnswer> recipient) {
-        request.match(
-                query -> passes(call.credential().objectionTo(query), recipient)
-                        && run(
-                                call,
-                                OperationKind.QUERY,
-                                query.bucket(),
-                                query.prefix(),
-                                () -> router.query(query, timeout),
-                                timeout,
-                                requestBytes,
-                                recipient),
-                failure -> refuse(failure, recipient));
+        ClientQuery query = valid(request, recipient);
+        if (query != null && passes(call.credential().objectionTo(query), recipient)) {
+            run(
+                    call,
+                    OperationKind.QUERY,
+                    query.bucket(),
+                    query.prefix(),
+                    () -> router.query(query, timeout),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
     }
 
     /** @param timeout null for the default */
@@ -202,18 +212,18 @@ public final class ClientOperations {
             @Nullable Duration timeout,
             long requestBytes,
             Recipient<ClientScan.ScanAnswer> recipient) {
-        request.match(
-                scan -> passes(call.credential().objectionTo(scan), recipient)
-                        && run(
-                                call,
-                                OperationKind.SCAN,
-                                scan.bucket() == null ? "" : scan.bucket(),
-                                null,
-                                () -> router.scan(scan, timeout),
-                                timeout,
-                                requestBytes,
-                                recipient),
-                failure -> refuse(failure, recipient));
+        ClientScan scan = valid(request, recipient);
+        if (scan != null && passes(call.credential().objectionTo(scan), recipient)) {
+            run(
+                    call,
+                    OperationKind.SCAN,
+                    scan.bucket() == null ? "" : scan.bucket(),
+                    null,
+                    () -> router.scan(scan, timeout),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
     }
 
     /** @param timeout null for the default */
@@ -223,18 +233,18 @@ public final class ClientOperations {
             @Nullable Duration timeout,
             long requestBytes,
             Recipient<ClientChanges.ChangesAnswer> recipient) {
-        request.match(
-                changes -> passes(call.credential().objectionTo(changes), recipient)
-                        && run(
-                                call,
-                                OperationKind.CHANGES,
-                                changes.bucket(),
-                                null,
-                                () -> router.changes(changes, timeout),
-                                timeout,
-                                requestBytes,
-                                recipient),
-                failure -> refuse(failure, recipient));
+        ClientChanges changes = valid(request, recipient);
+        if (changes != null && passes(call.credential().objectionTo(changes), recipient)) {
+            run(
+                    call,
+                    OperationKind.CHANGES,
+                    changes.bucket(),
+                    null,
+                    () -> router.changes(changes, timeout),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
     }
 
     /** Admits a call of many operations; returns null, or why it is refused. */
@@ -253,22 +263,26 @@ public final class ClientOperations {
         context.capacity().holdForMulti(-requestBytes);
     }
 
+    /** Counts an operation that is of no known kind, and returns its outcome. */
+    Status invalid(Failure failure) {
+        failures.increment();
+        return StatusMapping.of(failure);
+    }
+
     /** Counts an operation of a stream that its queue has refused, and returns its outcome. */
     Status waitedTooLong() {
         failures.increment();
         return admission.operationWaitedTooLong();
     }
 
-    /** 0 to 100. */
-    int load() {
-        return shard.load();
-    }
-
-    /** Adds the times from which a client computes the windows of its attempts. */
-    PipelineResponse.Builder withTimes(PipelineResponse.Builder message) {
-        long nowMillis = router.time().wallMillis();
-        return message.setTimeMillis(nowMillis)
-                .setLeadMillis(shard.replica().hybridClock().leadMillis(nowMillis));
+    /** A message for a pipeline with this node's load and share, and the times from which a client computes the windows of its attempts. */
+    OutcomeBatch emptyBatch() {
+        OutcomeBatch message = new OutcomeBatch();
+        message.load = shard.load();
+        message.share = shard.monitor().share();
+        message.timeMillis = router.time().wallMillis();
+        message.leadMillis = shard.replica().hybridClock().leadMillis(message.timeMillis);
+        return message;
     }
 
     FitnessMonitor monitor() {
@@ -276,12 +290,21 @@ public final class ClientOperations {
     }
 
     /** Whether to refuse the operation of a client that ignores shares. That is no failure, since the client goes on at once. */
-    boolean sendsAway(PipelineRequest.Operation operation) {
-        boolean refuses = shard.monitor().limps() && redirects.refuses(operation);
+    boolean sendsAway(KeyRequest request) {
+        boolean refuses = shard.monitor().limps() && redirects.refuses(request);
         if (refuses) {
             sentAway.increment();
         }
         return refuses;
+    }
+
+    /** Null if the request is invalid, which the recipient then knows. */
+    private <Q> @Nullable Q valid(Result<Q> request, Recipient<?> recipient) {
+        if (request instanceof Result.Answered<Q> decoded) {
+            return decoded.answer();
+        }
+        refuse(((Result.Failed<Q>) request).failure(), recipient);
+        return null;
     }
 
     private boolean passes(@Nullable Denial denial, Recipient<?> recipient) {
@@ -292,17 +315,16 @@ public final class ClientOperations {
         return denial == null;
     }
 
-    private boolean refuse(Failure failure, Recipient<?> recipient) {
-        return refuse(failure, StatusMapping.of(failure), recipient);
+    private void refuse(Failure failure, Recipient<?> recipient) {
+        refuse(failure, StatusMapping.of(failure), recipient);
     }
 
-    private boolean refuse(Failure failure, Status status, Recipient<?> recipient) {
+    private void refuse(Failure failure, Status status, Recipient<?> recipient) {
         if (isOverload(failure)) {
             overloaded.increment();
         }
         failures.increment();
         recipient.failed(status);
-        return false;
     }
 
     /** An attempt can miss its window on an idle node too, so that must raise no alert and add no node. */
@@ -311,7 +333,7 @@ public final class ClientOperations {
     }
 
     /** @param key the prefix of a query; null for a page of a scan or a change feed */
-    private <A> boolean run(
+    private <A> void run(
             CallContext call,
             OperationKind kind,
             String bucket,
@@ -321,7 +343,8 @@ public final class ClientOperations {
             long requestBytes,
             Recipient<A> recipient) {
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
-            return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), recipient);
+            refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), recipient);
+            return;
         }
 
         if (key != null && kind == OperationKind.QUERY) {
@@ -332,7 +355,8 @@ public final class ClientOperations {
         ClientConnection from = call.connection();
         Failure refused = admission.objectionTo(from);
         if (refused != null) {
-            return refuse(refused, recipient);
+            refuse(refused, recipient);
+            return;
         }
 
         from.began(call.streamed());
@@ -349,7 +373,7 @@ public final class ClientOperations {
             ended(call, kind, startNanos, requestBytes, null);
             failures.increment();
             recipient.failed(context.defects().report(kind.logName, thrown));
-            return false;
+            return;
         }
         // The local value, which core keeps until the other replicas have answered.
         long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
@@ -374,7 +398,6 @@ public final class ClientOperations {
                 recipient.failed(context.defects().report(kind.logName, defect));
             }
         });
-        return true;
     }
 
     private <A> void tell(

@@ -1,54 +1,46 @@
 package dev.quorate.server.grpc.kv;
 
-import com.google.protobuf.ByteString;
 import com.google.rpc.Status;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
-import dev.quorate.core.operation.ClientGet;
-import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.Result;
 import dev.quorate.proto.kv.v1.ChangesRequest;
-import dev.quorate.proto.kv.v1.ChangesResponse;
-import dev.quorate.proto.kv.v1.DeleteRequest;
-import dev.quorate.proto.kv.v1.DeleteResponse;
-import dev.quorate.proto.kv.v1.GetRequest;
-import dev.quorate.proto.kv.v1.GetResponse;
-import dev.quorate.proto.kv.v1.IncrementRequest;
-import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
-import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
-import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
-import dev.quorate.proto.kv.v1.PipelineRequest;
-import dev.quorate.proto.kv.v1.PipelineResponse;
-import dev.quorate.proto.kv.v1.PutRequest;
-import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
-import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
-import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.UpdateSetRequest;
-import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
+import dev.quorate.server.grpc.wire.FieldReader;
+import dev.quorate.server.grpc.wire.FieldWriter;
+import dev.quorate.server.grpc.wire.WireMarshaller;
+import dev.quorate.server.grpc.wire.WireMessage;
+import dev.quorate.server.grpc.wire.WireService;
+import io.grpc.BindableService;
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The client API. Runs on the event loop from the first byte to the last. */
-public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
+public final class KvGrpcService implements BindableService {
     /** In both directions: the default limit of gRPC clients in all languages. */
     public static final int MESSAGE_BYTES = 4 << 20;
     /** Keys of a MultiGet, writes of a MultiWrite. */
@@ -86,123 +78,110 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     }
 
     @Override
-    public void get(GetRequest request, StreamObserver<GetResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::getResponse);
-        operations.get(CallContext.current(), KvCodec.get(request), timeLeft(), request.getSerializedSize(), recipient);
+    public ServerServiceDefinition bindService() {
+        return WireService.of(
+                KvServiceGrpc.getServiceDescriptor(),
+                List.of(
+                        keyMethod(KvServiceGrpc.getGetMethod(), KeyCall.GET),
+                        keyMethod(KvServiceGrpc.getPutMethod(), KeyCall.PUT),
+                        keyMethod(KvServiceGrpc.getDeleteMethod(), KeyCall.DELETE),
+                        keyMethod(KvServiceGrpc.getIncrementMethod(), KeyCall.INCREMENT),
+                        keyMethod(KvServiceGrpc.getUpdateSetMethod(), KeyCall.UPDATE_SET),
+                        method(
+                                KvServiceGrpc.getMultiGetMethod(),
+                                MultiGetFields::read,
+                                ServerCalls.asyncServerStreamingCall(this::multiGet)),
+                        method(
+                                KvServiceGrpc.getMultiWriteMethod(),
+                                MultiWriteFields::read,
+                                ServerCalls.asyncServerStreamingCall(this::multiWrite)),
+                        method(
+                                KvServiceGrpc.getPipelineMethod(),
+                                OperationBatch::read,
+                                ServerCalls.asyncBidiStreamingCall(this::pipeline)),
+                        pageMethod(KvServiceGrpc.getScanMethod(), this::scan),
+                        pageMethod(KvServiceGrpc.getChangesMethod(), this::changes),
+                        pageMethod(KvServiceGrpc.getQueryMethod(), this::query)));
     }
 
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::putResponse);
-        operations.write(
-                CallContext.current(), KvCodec.put(request), timeLeft(), request.getSerializedSize(), recipient);
+    private static <Q, A extends WireMessage> ServerMethodDefinition<Q, A> method(
+            MethodDescriptor<?, ?> generated, FieldReader.Decoder<Q> requests, ServerCallHandler<Q, A> handler) {
+        return ServerMethodDefinition.create(
+                generated.toBuilder(WireMarshaller.of(requests), WireMarshaller.<A>sending())
+                        .build(),
+                handler);
     }
 
-    @Override
-    public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::deleteResponse);
-        operations.write(
-                CallContext.current(), KvCodec.delete(request), timeLeft(), request.getSerializedSize(), recipient);
+    private ServerMethodDefinition<KeyRequest, WireMessage> keyMethod(MethodDescriptor<?, ?> generated, KeyCall kind) {
+        return method(
+                generated,
+                KeyRequest.decoder(kind),
+                ServerCalls.asyncUnaryCall((request, observer) -> operations.start(
+                        CallContext.current(),
+                        request,
+                        timeLeft(),
+                        request.size(),
+                        new UnaryCall<>(observer, kind.answer))));
     }
 
-    @Override
-    public void increment(IncrementRequest request, StreamObserver<IncrementResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::incrementResponse);
-        operations.write(
-                CallContext.current(), KvCodec.increment(request), timeLeft(), request.getSerializedSize(), recipient);
+    /** The request of a page keeps its generated class. */
+    private static <Q> ServerMethodDefinition<Q, WireMessage> pageMethod(
+            MethodDescriptor<Q, ?> generated, ServerCalls.UnaryMethod<Q, WireMessage> page) {
+        return ServerMethodDefinition.create(
+                generated.toBuilder(generated.getRequestMarshaller(), WireMarshaller.<WireMessage>sending())
+                        .build(),
+                ServerCalls.asyncUnaryCall(page));
     }
 
-    @Override
-    public void updateSet(UpdateSetRequest request, StreamObserver<UpdateSetResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::updateSetResponse);
-        operations.write(
-                CallContext.current(), KvCodec.updateSet(request), timeLeft(), request.getSerializedSize(), recipient);
-    }
-
-    @Override
-    public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::scanResponse);
+    private void scan(ScanRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, AnswerLayouts::scan);
         operations.scan(
                 CallContext.current(), KvCodec.scan(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
-    @Override
-    public void query(QueryRequest request, StreamObserver<QueryResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::queryResponse);
+    private void query(QueryRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, AnswerLayouts::query);
         operations.query(
                 CallContext.current(), KvCodec.query(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
-    @Override
-    public void changes(ChangesRequest request, StreamObserver<ChangesResponse> observer) {
-        var recipient = new UnaryCall<>(observer, KvCodec::changesResponse);
+    private void changes(ChangesRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, AnswerLayouts::changes);
         operations.changes(
                 CallContext.current(), KvCodec.changes(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
-    @Override
-    public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
+    private void multiGet(MultiGetFields request, StreamObserver<WireMessage> observer) {
         CallContext call = CallContext.current();
-        List<MultiStream.Item<MultiGetResponse>> items = new ArrayList<>(request.getKeysCount());
-        for (ByteString key : request.getKeysList()) {
-            int index = items.size();
-            items.add((timeout, done) -> {
-                Result<ClientGet> get = KvCodec.get(request.getBucket(), key, request.getOptions());
-                MultiGetResponse.Builder outcome = MultiGetResponse.newBuilder().setIndex(index);
-                operations.get(call, get, timeout, key.size(), new ClientOperations.Recipient<>() {
-                    @Override
-                    public void answered(ClientAnswer answer) {
-                        done.accept(
-                                outcome.setResponse(KvCodec.getResponse(answer)).build());
-                    }
-
-                    @Override
-                    public void failed(Status status) {
-                        done.accept(outcome.setError(status).build());
-                    }
-                });
-            });
-        }
-        IntFunction<MultiGetResponse> refusal = index -> MultiGetResponse.newBuilder()
-                .setIndex(index)
-                .setError(operations.waitedTooLong())
-                .build();
-        stream(observer, items, refusal, request.getSerializedSize(), "keys");
+        int errorField = MultiGetResponse.ERROR_FIELD_NUMBER;
+        IntFunction<MultiStream.Item<WireMessage>> item = index -> (timeout, done) -> {
+            Bytes key = request.keys().get(index);
+            var recipient = new MultiItem(index, KeyCall.GET, errorField, done);
+            operations.get(call, request.shared().decodedFor(key), timeout, key.length(), recipient);
+        };
+        stream(observer, request.keys().count(), item, errorField, request.size(), "keys");
     }
 
-    @Override
-    public void multiWrite(MultiWriteRequest request, StreamObserver<MultiWriteResponse> observer) {
+    private void multiWrite(MultiWriteFields request, StreamObserver<WireMessage> observer) {
         CallContext call = CallContext.current();
-        List<MultiStream.Item<MultiWriteResponse>> items = new ArrayList<>(request.getWritesCount());
-        for (MultiWriteRequest.Write write : request.getWritesList()) {
-            int index = items.size();
-            items.add((timeout, done) -> {
-                Result<ClientWrite> decoded = decode(write);
-                var outcome = MultiWriteResponse.newBuilder().setIndex(index);
-                operations.write(call, decoded, timeout, write.getSerializedSize(), new ClientOperations.Recipient<>() {
-                    @Override
-                    public void answered(ClientAnswer answer) {
-                        done.accept(encode(write, answer, outcome).build());
-                    }
-
-                    @Override
-                    public void failed(Status status) {
-                        done.accept(outcome.setError(status).build());
-                    }
-                });
-            });
-        }
-        IntFunction<MultiWriteResponse> refusal = index -> MultiWriteResponse.newBuilder()
-                .setIndex(index)
-                .setError(operations.waitedTooLong())
-                .build();
-        stream(observer, items, refusal, request.getSerializedSize(), "writes");
+        int errorField = MultiWriteResponse.ERROR_FIELD_NUMBER;
+        IntFunction<MultiStream.Item<WireMessage>> item = index -> (timeout, done) -> {
+            KeyRequest write = request.writes().get(index).orElse(null);
+            if (write == null) {
+                Failure unknown =
+                        StatusMapping.invalidField("writes.op", "must be put, delete, increment or update_set");
+                done.accept(WireOutcome.failed(index, errorField, operations.invalid(unknown)));
+            } else {
+                operations.start(
+                        call, write, timeout, write.size(), new MultiItem(index, write.kind(), errorField, done));
+            }
+        };
+        stream(observer, request.writes().count(), item, errorField, request.size(), "writes");
     }
 
-    @Override
-    public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> observer) {
+    private StreamObserver<OperationBatch> pipeline(StreamObserver<OutcomeBatch> observer) {
         PipelineStream stream = new PipelineStream(
-                (ServerCallStreamObserver<PipelineResponse>) observer,
+                (ServerCallStreamObserver<OutcomeBatch>) observer,
                 CallContext.current(),
                 operations,
                 context,
@@ -232,36 +211,15 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         return pipelines.size();
     }
 
-    private static Result<ClientWrite> decode(MultiWriteRequest.Write write) {
-        return switch (write.getOpCase()) {
-            case PUT -> KvCodec.put(write.getPut());
-            case DELETE -> KvCodec.delete(write.getDelete());
-            case INCREMENT -> KvCodec.increment(write.getIncrement());
-            case UPDATE_SET -> KvCodec.updateSet(write.getUpdateSet());
-            case OP_NOT_SET ->
-                Result.failed(StatusMapping.invalidField("writes.op", "must be put, delete, increment or update_set"));
-        };
-    }
-
-    private static MultiWriteResponse.Builder encode(
-            MultiWriteRequest.Write write, ClientAnswer answer, MultiWriteResponse.Builder outcome) {
-        return switch (write.getOpCase()) {
-            case PUT -> outcome.setPut(KvCodec.putResponse(answer));
-            case DELETE -> outcome.setDelete(KvCodec.deleteResponse(answer));
-            case INCREMENT -> outcome.setIncrement(KvCodec.incrementResponse(answer));
-            case UPDATE_SET -> outcome.setUpdateSet(KvCodec.updateSetResponse(answer));
-            case OP_NOT_SET -> throw new IllegalStateException("an answer to no write");
-        };
-    }
-
-    private <T> void stream(
-            StreamObserver<T> observer,
-            List<MultiStream.Item<T>> items,
-            IntFunction<T> refusal,
+    private void stream(
+            StreamObserver<WireMessage> observer,
+            int count,
+            IntFunction<MultiStream.Item<WireMessage>> item,
+            int errorField,
             long size,
             String field) {
-        if (items.size() > MAX_MULTI) {
-            Answers.invalid(observer, field, "must be at most " + MAX_MULTI + ", not " + items.size());
+        if (count > MAX_MULTI) {
+            Answers.invalid(observer, field, "must be at most " + MAX_MULTI + ", not " + count);
             return;
         }
         Failure refused = operations.hold(size);
@@ -270,11 +228,11 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
             return;
         }
         new MultiStream<>(
-                        (ServerCallStreamObserver<T>) observer,
+                        (ServerCallStreamObserver<WireMessage>) observer,
                         CallContext.current(),
                         context,
-                        items,
-                        refusal,
+                        IntStream.range(0, count).mapToObj(item).toList(),
+                        index -> WireOutcome.failed(index, errorField, operations.waitedTooLong()),
                         () -> operations.letGo(size))
                 .start(lessMargin(CallContext.untilDeadlineOf(Context.current())), longest);
     }
@@ -287,12 +245,29 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         return timeout == null ? null : timeout.minusNanos(MARGIN_NANOS);
     }
 
+    /** Takes the outcome of one operation of a call of many. */
+    private record MultiItem(int index, KeyCall kind, int errorField, Consumer<WireMessage> done)
+            implements ClientOperations.Recipient<ClientAnswer> {
+        @Override
+        public void answered(ClientAnswer answer) {
+            done.accept(WireOutcome.answered(index, kind.multiField, kind, answer));
+        }
+
+        @Override
+        public void failed(Status status) {
+            done.accept(WireOutcome.failed(index, errorField, status));
+        }
+    }
+
     /** Takes the outcome of a call with one answer. */
-    private record UnaryCall<A, T>(StreamObserver<T> observer, Function<A, T> encoder)
+    private record UnaryCall<A>(StreamObserver<WireMessage> observer, FieldWriter.Layout<A> layout)
             implements ClientOperations.Recipient<A> {
         @Override
         public void answered(A answer) {
-            Answers.send(observer, encoder.apply(answer));
+            WireMessage message = WireMessage.of(answer, layout);
+            // Throws if the answer cannot be sent, while the call has sent nothing.
+            var unused = message.size();
+            Answers.send(observer, message);
         }
 
         @Override

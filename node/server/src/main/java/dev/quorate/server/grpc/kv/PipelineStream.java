@@ -2,15 +2,15 @@ package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
 import dev.quorate.core.operation.ClientAnswer;
-import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
-import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
+import dev.quorate.server.grpc.kv.OperationBatch.PipelinedOperation;
+import dev.quorate.server.grpc.wire.WireMessage;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * node reads the client's next message only while that queue has room, and sends outcomes only while the client reads them. So flow control slows the
  * sender in both directions.
  */
-final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCall {
+final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCall {
     static final int MAX_OPERATIONS_PER_MESSAGE = 1024;
 
     /** If the node started a whole message at once, client and node would wait for each other by turns. */
@@ -48,13 +48,13 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     private static final Status SENT_AWAY = StatusMapping.sentAway();
 
     /** A message with operations that have not started. */
-    private record Message(PipelineRequest request, long arrivedNanos, long unreadSinceNanos) {
+    private record Message(OperationBatch request, long arrivedNanos, long unreadSinceNanos) {
         long heldBytes() {
-            return request.getSerializedSize() + (long) request.getOperationsCount() * ClientQueue.OPERATION_BYTES;
+            return request.size() + (long) request.operations().count() * ClientQueue.OPERATION_BYTES;
         }
     }
 
-    private final ServerCallStreamObserver<PipelineResponse> observer;
+    private final ServerCallStreamObserver<OutcomeBatch> observer;
     private final CallContext call;
     private final ClientQueue queue;
     private final ClientOperations operations;
@@ -63,7 +63,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     private final LongSupplier epoch;
     private final Consumer<PipelineStream> ended;
 
-    private final ArrayDeque<PipelineResponse.Outcome> outcomes = new ArrayDeque<>();
+    private final ArrayDeque<WireMessage> outcomes = new ArrayDeque<>();
     private final ArrayDeque<Message> messages = new ArrayDeque<>();
 
     /** The index of the next operation in the first message. */
@@ -97,7 +97,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     private boolean closed;
 
     PipelineStream(
-            ServerCallStreamObserver<PipelineResponse> observer,
+            ServerCallStreamObserver<OutcomeBatch> observer,
             CallContext call,
             ClientOperations operations,
             ServerContext context,
@@ -120,16 +120,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::drain);
         observer.setOnCancelHandler(this::close);
-        observer.onNext(response().setGreeting(greeting).build());
+        OutcomeBatch first = operations.emptyBatch();
+        first.greeting = greeting;
+        observer.onNext(first);
         mayReceive = true;
         receive();
-    }
-
-    private PipelineResponse.Builder response() {
-        PipelineResponse.Builder message =
-                operations.withTimes(PipelineResponse.newBuilder().setLoad(operations.load()));
-        int share = operations.monitor().share();
-        return share < OwnerOrder.FULL_SHARE ? message.setShare(share) : message;
     }
 
     /** Informs the client, even if it sends no operations. */
@@ -159,21 +154,21 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     }
 
     @Override
-    public void onNext(PipelineRequest request) {
+    public void onNext(OperationBatch request) {
         if (closed) {
             return;
         }
-        if (request.getOperationsCount() > MAX_OPERATIONS_PER_MESSAGE) {
+        if (request.operations().count() > MAX_OPERATIONS_PER_MESSAGE) {
             refusal = StatusMapping.of(StatusMapping.invalidField(
                     "operations",
                     "one message has at most " + MAX_OPERATIONS_PER_MESSAGE + ", not "
-                            + request.getOperationsCount()
+                            + request.operations().count()
                             + "; none of them was started, and all earlier ones have been answered"));
             noMore = true;
             completeIfIdle();
             return;
         }
-        if (request.getOperationsCount() == 0) {
+        if (request.operations().count() == 0) {
             pongDue = true;
             scheduleDrain();
         } else {
@@ -218,12 +213,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     }
 
     private int batchLength() {
-        PipelineRequest request = messages.element().request;
-        if (request.getSerializedSize() > SMALL_MESSAGE_BYTES) {
+        OperationBatch request = messages.element().request;
+        if (request.size() > SMALL_MESSAGE_BYTES) {
             return OPERATIONS_PER_BATCH;
         }
         return Math.max(
-                request.getOperationsCount() / MOST_BATCHES,
+                request.operations().count() / MOST_BATCHES,
                 outcomes.isEmpty() ? OPERATIONS_PER_SILENT_BATCH : OPERATIONS_PER_BATCH);
     }
 
@@ -231,46 +226,44 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     @Override
     public long arrivedNanos() {
         Message message = messages.element();
-        return message.request.getOperations(next).hasTimeout() ? message.arrivedNanos : batchBeganNanos;
+        return message.request.operations().get(next).timeout() != null ? message.arrivedNanos : batchBeganNanos;
     }
 
     @Override
     public long writeUnreadSinceNanos() {
         Message message = messages.element();
-        return message.request.getOperations(next).hasGet() ? Standstill.NONE : message.unreadSinceNanos;
+        return message.request.operations().get(next).request() instanceof GetFields
+                ? Standstill.NONE
+                : message.unreadSinceNanos;
     }
 
-    /** Limited to a year, since longer ones would overflow. Core limits it further. */
     @Override
     public @Nullable Duration timeout() {
-        PipelineRequest.Operation operation = messages.element().request.getOperations(next);
-        if (!operation.hasTimeout()) {
-            return null;
-        }
-        long seconds = Math.max(-1, Math.min(31_536_000L, operation.getTimeout().getSeconds()));
-        return Duration.ofSeconds(
-                seconds,
-                Math.max(0, Math.min(999_999_999, operation.getTimeout().getNanos())));
+        return messages.element().request.operations().get(next).timeout();
     }
 
     @Override
     public void startNext(@Nullable Duration left) {
         startedInBatch++;
-        confined(() -> begin(take(), left));
+        try {
+            begin(take(), left);
+        } catch (RuntimeException defect) {
+            context.defects().confined("pipeline", defect, this::endAfterDefect);
+        }
     }
 
     @Override
     public void refuseNext() {
-        new StreamedOperation(take()).failed(operations.waitedTooLong());
+        failed(take().id(), operations.waitedTooLong());
     }
 
     /** The operation counts as under way until it has an outcome. */
-    private PipelineRequest.Operation take() {
+    private PipelinedOperation take() {
         Message message = messages.element();
-        PipelineRequest.Operation operation = message.request.getOperations(next++);
+        PipelinedOperation operation = message.request.operations().get(next++);
         open++;
         underWay++;
-        if (next == message.request.getOperationsCount()) {
+        if (next == message.request.operations().count()) {
             messages.remove();
             queue.hold(-message.heldBytes());
             next = 0;
@@ -317,34 +310,31 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
         }
     }
 
-    private void begin(PipelineRequest.Operation operation, @Nullable Duration timeout) {
-        StreamedOperation recipient = new StreamedOperation(operation);
-        if (redirectable && operations.sendsAway(operation)) {
-            recipient.failed(SENT_AWAY);
-            return;
-        }
-        int size = operation.getSerializedSize();
-        switch (operation.getOpCase()) {
-            case GET -> operations.get(call, KvCodec.get(operation.getGet()), timeout, size, recipient);
-            case PUT -> operations.write(call, KvCodec.put(operation.getPut()), timeout, size, recipient);
-            case DELETE -> operations.write(call, KvCodec.delete(operation.getDelete()), timeout, size, recipient);
-            case INCREMENT ->
-                operations.write(call, KvCodec.increment(operation.getIncrement()), timeout, size, recipient);
-            case UPDATE_SET ->
-                operations.write(call, KvCodec.updateSet(operation.getUpdateSet()), timeout, size, recipient);
-            case OP_NOT_SET ->
-                recipient.failed(StatusMapping.invalidRequest(
-                        "operations.op", "must be get, put, delete, increment or update_set"));
+    private void begin(PipelinedOperation operation, @Nullable Duration timeout) {
+        KeyRequest request = operation.request();
+        if (request == null) {
+            failed(
+                    operation.id(),
+                    StatusMapping.invalidRequest("operations.op", "must be get, put, delete, increment or update_set"));
+        } else if (redirectable && operations.sendsAway(request)) {
+            failed(operation.id(), SENT_AWAY);
+        } else {
+            operations.start(
+                    call, request, timeout, operation.size(), new StreamedOperation(operation.id(), request.kind()));
         }
     }
 
-    private void done(PipelineResponse.Outcome outcome) {
+    private void failed(long id, Status status) {
+        done(WireOutcome.failed(id, PipelineResponse.Outcome.ERROR_FIELD_NUMBER, status));
+    }
+
+    private void done(WireMessage outcome) {
         underWay--;
         if (closed) {
             return;
         }
         outcomes.add(outcome);
-        keep(outcome.getSerializedSize());
+        keep(outcome.size());
         scheduleDrain();
     }
 
@@ -361,31 +351,33 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
 
     /** Runs a part of this stream's work on the loop: an exception ends the stream, not the node. */
     private void confined(Runnable task) {
-        context.defects().confine("pipeline", task, () -> {
-            close();
-            observer.onError(StatusMapping.exception(StatusMapping.streamFailed(
-                    "The node failed because of a defect in its code; its log has the details. Operations without an"
-                            + " outcome may have been applied.")));
-        });
+        context.defects().confine("pipeline", task, this::endAfterDefect);
+    }
+
+    private void endAfterDefect() {
+        close();
+        observer.onError(StatusMapping.exception(StatusMapping.streamFailed(
+                "The node failed because of a defect in its code; its log has the details. Operations without an"
+                        + " outcome may have been applied.")));
     }
 
     /** Sends outcomes while the client reads them, and continues when it reads more. */
     private void drain() {
         while (!closed && (newsDue || pongDue || !outcomes.isEmpty()) && observer.isReady()) {
-            PipelineResponse.Builder message =
-                    response().setEpoch(epoch.getAsLong()).setPong(pongDue);
+            OutcomeBatch message = operations.emptyBatch();
+            message.epoch = epoch.getAsLong();
+            message.pong = pongDue;
             newsDue = false;
             pongDue = false;
             long bytes = 0;
-            while (!outcomes.isEmpty()
-                    && (bytes == 0 || bytes + outcomes.peek().getSerializedSize() <= MESSAGE_BYTES)) {
-                PipelineResponse.Outcome outcome = outcomes.remove();
-                bytes += outcome.getSerializedSize();
-                message.addOutcomes(outcome);
+            while (!outcomes.isEmpty() && (bytes == 0 || bytes + outcomes.peek().size() <= MESSAGE_BYTES)) {
+                WireMessage outcome = outcomes.remove();
+                bytes += outcome.size();
+                message.outcomes.add(outcome);
                 open--;
             }
             keep(-bytes);
-            observer.onNext(message.build());
+            observer.onNext(message);
         }
         goOn();
         receive();
@@ -423,34 +415,21 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     /** One operation of the stream. */
     private final class StreamedOperation implements ClientOperations.Recipient<ClientAnswer> {
         private final long id;
-        private final PipelineRequest.Operation.OpCase kind;
+        private final KeyCall kind;
 
-        StreamedOperation(PipelineRequest.Operation operation) {
-            this.id = operation.getId();
-            this.kind = operation.getOpCase();
+        StreamedOperation(long id, KeyCall kind) {
+            this.id = id;
+            this.kind = kind;
         }
 
         @Override
         public void answered(ClientAnswer answer) {
-            PipelineResponse.Outcome.Builder outcome =
-                    PipelineResponse.Outcome.newBuilder().setId(id);
-            switch (kind) {
-                case GET -> outcome.setGet(KvCodec.getResponse(answer));
-                case PUT -> outcome.setPut(KvCodec.putResponse(answer));
-                case DELETE -> outcome.setDelete(KvCodec.deleteResponse(answer));
-                case INCREMENT -> outcome.setIncrement(KvCodec.incrementResponse(answer));
-                case UPDATE_SET -> outcome.setUpdateSet(KvCodec.updateSetResponse(answer));
-                case OP_NOT_SET -> throw new IllegalStateException("an answer to no operation");
-            }
-            done(outcome.build());
+            done(WireOutcome.answered(id, kind.pipelineField, kind, answer));
         }
 
         @Override
         public void failed(Status status) {
-            done(PipelineResponse.Outcome.newBuilder()
-                    .setId(id)
-                    .setError(status)
-                    .build());
+            PipelineStream.this.failed(id, status);
         }
     }
 }

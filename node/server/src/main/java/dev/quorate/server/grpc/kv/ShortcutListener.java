@@ -1,19 +1,18 @@
 package dev.quorate.server.grpc.kv;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
 import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
-import dev.quorate.proto.kv.v1.DeleteRequest;
-import dev.quorate.proto.kv.v1.GetRequest;
-import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.grpc.calls.AccessInterceptor;
 import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.calls.ClientConnection;
 import dev.quorate.server.grpc.kv.CallHeaders.UnaryMethod;
+import dev.quorate.server.grpc.wire.FieldReader;
+import dev.quorate.server.grpc.wire.FieldWriter;
+import dev.quorate.server.grpc.wire.WireMessage;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -25,7 +24,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class ShortcutListener extends Http2FrameListenerDecorator {
     /** A call whose headers gRPC has not seen. */
     private record HeldCall(Http2Headers headers, CallHeaders plain, Credential credential, long arrivedNanos) {}
+
+    private interface ParsedRequest {
+        void start(ShortcutCall call, @Nullable Duration left);
+    }
 
     private final UnaryShortcut shortcut;
     private final ClientConnection client;
@@ -159,7 +161,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         }
         int size = data.readableBytes() - AnswerWriter.PREFIX_BYTES;
         data.getBytes(data.readerIndex() + AnswerWriter.PREFIX_BYTES, shortcut.scratch, 0, size);
-        MessageLite request;
+        ParsedRequest request;
         try {
             request = parse(call.plain.method(), size);
         } catch (InvalidProtocolBufferException invalid) {
@@ -171,13 +173,22 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
     }
 
     /** The parsers copy what they keep of the bytes. */
-    private MessageLite parse(UnaryMethod method, int size) throws InvalidProtocolBufferException {
+    private ParsedRequest parse(UnaryMethod method, int size) throws InvalidProtocolBufferException {
         return switch (method) {
-            case GET -> GetRequest.parser().parseFrom(shortcut.scratch, 0, size);
-            case PUT -> PutRequest.parser().parseFrom(shortcut.scratch, 0, size);
-            case DELETE -> DeleteRequest.parser().parseFrom(shortcut.scratch, 0, size);
-            case QUERY -> QueryRequest.parser().parseFrom(shortcut.scratch, 0, size);
+            case GET -> parse(KeyCall.GET, size);
+            case PUT -> parse(KeyCall.PUT, size);
+            case DELETE -> parse(KeyCall.DELETE, size);
+            case QUERY -> {
+                QueryRequest query = QueryRequest.parser().parseFrom(shortcut.scratch, 0, size);
+                yield (call, left) -> shortcut.operations.query(
+                        call.caller, KvCodec.query(query), left, size, call.answering(AnswerLayouts::query));
+            }
         };
+    }
+
+    private ParsedRequest parse(KeyCall kind, int size) throws InvalidProtocolBufferException {
+        KeyRequest request = FieldReader.decode(shortcut.scratch, size, KeyRequest.decoder(kind));
+        return (call, left) -> shortcut.operations.start(call.caller, request, left, size, call.answering(kind.answer));
     }
 
     private @Nullable Duration timeLeft(HeldCall call) {
@@ -199,9 +210,9 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         private final @Nullable Duration timeout;
 
         /** Null once the call has left the queue. */
-        private @Nullable MessageLite request;
+        private @Nullable ParsedRequest request;
 
-        ShortcutCall(int streamId, HeldCall call, MessageLite request, int size) {
+        ShortcutCall(int streamId, HeldCall call, ParsedRequest request, int size) {
             this.streamId = streamId;
             this.method = call.plain.method();
             this.caller = new CallContext(
@@ -257,35 +268,13 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
         @Override
         public void startNext(@Nullable Duration left) {
-            MessageLite message = Objects.requireNonNull(request);
+            ParsedRequest parsed = Objects.requireNonNull(request);
             leaveQueue();
             if (refuses(streamId, shortcut.admission.refusalOfCall(client))) {
                 return;
             }
-            ClientOperations operations = shortcut.operations;
             try {
-                switch (method) {
-                    case GET ->
-                        operations.get(
-                                caller, KvCodec.get((GetRequest) message), left, size, answering(KvCodec::getResponse));
-                    case PUT ->
-                        operations.write(
-                                caller, KvCodec.put((PutRequest) message), left, size, answering(KvCodec::putResponse));
-                    case DELETE ->
-                        operations.write(
-                                caller,
-                                KvCodec.delete((DeleteRequest) message),
-                                left,
-                                size,
-                                answering(KvCodec::deleteResponse));
-                    case QUERY ->
-                        operations.query(
-                                caller,
-                                KvCodec.query((QueryRequest) message),
-                                left,
-                                size,
-                                answering(KvCodec::queryResponse));
-                }
+                parsed.start(this, left);
             } catch (RuntimeException defect) {
                 // Otherwise the client would wait for its deadline.
                 writer.end(
@@ -305,11 +294,11 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             shortcut.admission.leftQueue(client, size);
         }
 
-        private <A> ClientOperations.Recipient<A> answering(Function<A, MessageLite> encoder) {
+        private <A> ClientOperations.Recipient<A> answering(FieldWriter.Layout<A> layout) {
             return new ClientOperations.Recipient<>() {
                 @Override
                 public void answered(A answer) {
-                    writer.answer(streamId, encoder.apply(answer));
+                    writer.answer(streamId, WireMessage.of(answer, layout));
                 }
 
                 @Override

@@ -1,11 +1,9 @@
 package dev.quorate.server.grpc.kv;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Dot;
+import dev.quorate.server.grpc.wire.FieldWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The text of dots, as bytes. Each answer has one, and most are of a few actors, whose part of the text is cached. Any thread may use it. */
@@ -25,19 +23,9 @@ final class VersionIds {
 
     private VersionIds() {}
 
-    /** The same as {@link Dot#toString}. */
-    static ByteString of(Dot dot) {
-        byte[] prefix = prefix(dot.actor());
-        int digits = 0;
-        for (long rest = dot.sequence(); rest > 0; rest /= 10) {
-            digits++;
-        }
-        byte[] text = Arrays.copyOf(prefix, prefix.length + digits);
-        int at = text.length;
-        for (long rest = dot.sequence(); rest > 0; rest /= 10) {
-            text[--at] = (byte) ('0' + rest % 10);
-        }
-        return UnsafeByteOperations.unsafeWrap(text);
+    /** Writes the same as {@link Dot#toString}. */
+    static void write(FieldWriter out, int field, Dot dot) {
+        out.numberedString(field, prefix(dot.actor()), dot.sequence());
     }
 
     private static byte[] prefix(Actor actor) {

@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.peer;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
@@ -48,11 +49,6 @@ import dev.quorate.proto.peer.v1.PeerRefusal;
 import dev.quorate.proto.peer.v1.Ping;
 import dev.quorate.proto.peer.v1.ProbeFor;
 import dev.quorate.proto.peer.v1.Probed;
-import dev.quorate.proto.peer.v1.Read;
-import dev.quorate.proto.peer.v1.ReadReply;
-import dev.quorate.proto.peer.v1.Replicate;
-import dev.quorate.proto.peer.v1.ReplicateCause;
-import dev.quorate.proto.peer.v1.Replicated;
 import dev.quorate.server.grpc.ProtoValues;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,34 +58,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates core's messages for peers to protobuf and back. Objects and contexts keep core's own encoding. Decoders throw {@link IllegalArgumentException}
- * or {@link dev.quorate.core.version.MalformedException} for messages that no node of this version sends.
+ * Translates core's messages for peers to generated classes and back, except for the frequent ones, which have their own {@link PeerFields}. Objects and
+ * contexts keep core's own encoding. Decoders throw {@link IllegalArgumentException} or
+ * {@link dev.quorate.core.version.MalformedException} for messages that no node of this version sends.
  */
 final class PeerCodec {
-    private static final long MAX_MICROS = 0xffff_ffffL;
-    private static final Replicated REPLICATED = Replicated.getDefaultInstance();
-
     private PeerCodec() {}
 
-    static PeerOperation operation(long id, PeerRequest request, Duration timeout) {
-        long micros = Math.max(1, Math.min(MAX_MICROS, timeout.toNanos() / 1000));
-        PeerOperation.Builder operation = PeerOperation.newBuilder().setId(id).setTimeoutMicros((int) micros);
-        if (request instanceof PeerRequest.Replicate replicate) {
-            operation.setReplicate(replicate(replicate));
-        } else if (request instanceof PeerRequest.Read read) {
-            Read.Builder message = Read.newBuilder()
-                    .setKey(key(read.key()))
-                    .setStandingFor(number(read.standingFor()))
-                    .setRowEpoch(read.rowEpoch())
-                    .setForTouch(read.forTouch());
-            MoveAttempt handover = read.moveAttempt();
-            if (handover != null) {
-                message.setHandover(handover(handover));
-            }
-            operation.setRead(message);
-        } else if (request instanceof PeerRequest.Vote vote) {
-            operation.setVote(VoteCodec.message(vote));
-        } else if (request instanceof PeerRequest.Inspect inspect) {
+    /** Without the id and the timeout, which {@link WireOperation} adds. */
+    static PeerOperation operation(PeerRequest request) {
+        PeerOperation.Builder operation = PeerOperation.newBuilder();
+        if (request instanceof PeerRequest.Inspect inspect) {
             operation.setInspect(Inspect.newBuilder().setKey(key(inspect.key())));
         } else if (request instanceof PeerRequest.ForwardGet forward) {
             operation.setForwardGet(forwardGet(forward.command())
@@ -142,23 +121,10 @@ final class PeerCodec {
         return operation.build();
     }
 
-    static Duration timeout(PeerOperation operation) {
-        return Duration.ofNanos(Integer.toUnsignedLong(operation.getTimeoutMicros()) * 1000);
-    }
-
     static PeerRequest request(PeerOperation operation) {
         return switch (operation.getOpCase()) {
-            case REPLICATE -> replicate(operation.getReplicate());
-            case READ ->
-                new PeerRequest.Read(
-                        key(operation.getRead().getKey()),
-                        node(operation.getRead().getStandingFor()),
-                        operation.getRead().getRowEpoch(),
-                        operation.getRead().hasHandover()
-                                ? handover(operation.getRead().getHandover())
-                                : null,
-                        operation.getRead().getForTouch());
-            case VOTE -> VoteCodec.request(operation.getVote());
+            case REPLICATE, READ, VOTE ->
+                throw new IllegalStateException(operation.getOpCase() + " has its own fields");
             case INSPECT -> new PeerRequest.Inspect(key(operation.getInspect().getKey()));
             case FORWARD_GET -> {
                 ForwardGet get = operation.getForwardGet();
@@ -223,26 +189,11 @@ final class PeerCodec {
         };
     }
 
-    static PeerAnswer answer(long id, PeerReply reply) {
-        PeerAnswer.Builder answer = PeerAnswer.newBuilder().setId(id);
-        if (reply instanceof PeerReply.Replicated stored) {
-            answer.setReplicated(
-                    stored.contest() == Contest.UNKNOWN
-                            ? REPLICATED
-                            : Replicated.newBuilder()
-                                    .setAlone(stored.contest() == Contest.ALONE)
-                                    .setBeside(stored.contest() == Contest.CONTESTED)
-                                    .build());
-        } else if (reply instanceof PeerReply.ReadReply read) {
-            ReadReply.Builder message = ReadReply.newBuilder();
-            if (read.object() != null) {
-                message.setObject(ProtoValues.wrap(read.object().encoded()));
-            }
-            answer.setRead(message);
-        } else if (reply instanceof PeerReply.GroupListed page) {
+    /** Without the id, which {@link WireAnswer} adds. */
+    static PeerAnswer answer(PeerReply reply) {
+        PeerAnswer.Builder answer = PeerAnswer.newBuilder();
+        if (reply instanceof PeerReply.GroupListed page) {
             answer.setGroupListed(QueryPageCodec.message(page));
-        } else if (reply instanceof PeerReply.VoteCast vote) {
-            answer.setVoted(VoteCodec.message(vote));
         } else if (reply instanceof PeerReply.Inspected inspected) {
             Inspected.Builder message = Inspected.newBuilder();
             if (inspected.object() != null) {
@@ -298,10 +249,8 @@ final class PeerCodec {
 
     static PeerReply reply(PeerAnswer answer) {
         return switch (answer.getAnswerCase()) {
-            case REPLICATED ->
-                new PeerReply.Replicated(contest(
-                        answer.getReplicated().getAlone(),
-                        answer.getReplicated().getBeside()));
+            case REPLICATED, READ, VOTED ->
+                throw new IllegalStateException(answer.getAnswerCase() + " has its own fields");
             case SPANS_VOUCHED -> LifecycleCodec.reply(answer.getSpansVouched());
             case VOUCHED -> LifecycleCodec.reply(answer.getVouched());
             case FLOOR_WATCHED ->
@@ -309,12 +258,8 @@ final class PeerCodec {
                         answer.getFloorWatched().getAbove(),
                         answer.getFloorWatched().getFloor());
             case SCAN_PAGE -> LifecycleCodec.reply(answer.getScanPage());
-            case READ ->
-                new PeerReply.ReadReply(
-                        answer.getRead().hasObject() ? object(answer.getRead().getObject()) : null);
             case GROUP_LISTED -> QueryPageCodec.reply(answer.getGroupListed());
             case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());
-            case VOTED -> VoteCodec.reply(answer.getVoted());
             case INSPECTED ->
                 new PeerReply.Inspected(
                         answer.getInspected().hasObject()
@@ -365,40 +310,18 @@ final class PeerCodec {
     }
 
     static Key key(PeerKey key) {
-        Check.argument(
-                !key.getKey().isEmpty() && key.getKey().size() <= Key.MAX_LENGTH,
-                "a key of %s bytes",
-                key.getKey().size());
-        return new Key(key.getBucket(), ProtoValues.copyOf(key.getKey()));
+        return key(key.getBucket(), ProtoValues.copyOf(key.getKey()));
+    }
+
+    static Key key(int bucket, Bytes bytes) {
+        if (bytes.isEmpty() || bytes.length() > Key.MAX_LENGTH) {
+            throw new IllegalArgumentException("a key of " + bytes.length() + " bytes");
+        }
+        return new Key(bucket, bytes);
     }
 
     static VersionedObject object(ByteString bytes) {
         return VersionedObject.decode(ProtoValues.copyOf(bytes));
-    }
-
-    private static Replicate replicate(PeerRequest.Replicate request) {
-        Replicate.Builder message = Replicate.newBuilder()
-                .setKey(key(request.key()))
-                .setObject(ProtoValues.wrap(request.object().encoded()))
-                .setCause(
-                        switch (request.cause()) {
-                            case CLIENT -> ReplicateCause.REPLICATE_CAUSE_CLIENT;
-                            case READ_REPAIR -> ReplicateCause.REPLICATE_CAUSE_READ_REPAIR;
-                            case HINT -> ReplicateCause.REPLICATE_CAUSE_HINT;
-                            case ANTI_ENTROPY -> ReplicateCause.REPLICATE_CAUSE_ANTI_ENTROPY;
-                            case LINK -> ReplicateCause.REPLICATE_CAUSE_LINK;
-                        })
-                .setHintFor(number(request.hintFor()))
-                .setExpiresAt(request.expiresAtHybridTime())
-                .setAsOf(request.asOf())
-                .setConditional(request.conditional())
-                .setChangedSeconds(request.changedSeconds())
-                .setRowEpoch(request.rowEpoch());
-        MoveAttempt handover = request.moveAttempt();
-        if (handover != null) {
-            message.setHandover(handover(handover));
-        }
-        return message.build();
     }
 
     static dev.quorate.proto.peer.v1.Handover handover(MoveAttempt handover) {
@@ -412,30 +335,7 @@ final class PeerCodec {
         return new MoveAttempt(message.getMoveId(), message.getAttempt());
     }
 
-    private static PeerRequest.Replicate replicate(Replicate message) {
-        PeerRequest.Cause cause = switch (message.getCause()) {
-            case REPLICATE_CAUSE_CLIENT -> PeerRequest.Cause.CLIENT;
-            case REPLICATE_CAUSE_READ_REPAIR -> PeerRequest.Cause.READ_REPAIR;
-            case REPLICATE_CAUSE_HINT -> PeerRequest.Cause.HINT;
-            case REPLICATE_CAUSE_ANTI_ENTROPY -> PeerRequest.Cause.ANTI_ENTROPY;
-            case REPLICATE_CAUSE_LINK -> PeerRequest.Cause.LINK;
-            case REPLICATE_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalArgumentException("an object sent for no known cause");
-        };
-        return new PeerRequest.Replicate(
-                key(message.getKey()),
-                object(message.getObject()),
-                cause,
-                node(message.getHintFor()),
-                message.getExpiresAt(),
-                message.getRowEpoch(),
-                message.hasHandover() ? handover(message.getHandover()) : null,
-                message.getAsOf(),
-                message.getConditional(),
-                notNegative(message.getChangedSeconds()));
-    }
-
-    private static Contest contest(boolean alone, boolean contested) {
+    static Contest contest(boolean alone, boolean contested) {
         if (contested) {
             return Contest.CONTESTED;
         }
@@ -450,11 +350,11 @@ final class PeerCodec {
     }
 
     /** No node has number 0. */
-    private static int number(@Nullable NodeId node) {
+    static int number(@Nullable NodeId node) {
         return node == null ? 0 : node.number();
     }
 
-    private static @Nullable NodeId node(int number) {
+    static @Nullable NodeId node(int number) {
         return number == 0 ? null : new NodeId(number);
     }
 
@@ -726,7 +626,9 @@ final class PeerCodec {
     }
 
     static int notNegative(int count) {
-        Check.argument(count >= 0, "a count of %s", count);
+        if (count < 0) {
+            throw new IllegalArgumentException("a count of " + count);
+        }
         return count;
     }
 }

@@ -8,12 +8,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.version.MalformedException;
-import dev.quorate.proto.peer.v1.ExchangeRequest;
-import dev.quorate.proto.peer.v1.ExchangeResponse;
-import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
-import dev.quorate.proto.peer.v1.PeerOperation;
-import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.peer.ConnectionLiveness.ConnectionState;
 import dev.quorate.server.system.NettyEventLoop;
@@ -21,6 +16,7 @@ import dev.quorate.server.system.TransportErrors;
 import dev.quorate.server.tls.Handshakes;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.Attributes;
+import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
@@ -30,6 +26,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * <p>Before this node's certificate expires, the peer sends GOAWAY. A successor with the same number and stream id then shows the renewed certificate
  * and takes the new requests, while this stream still receives its answers.
  */
-final class PeerConnection implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
+final class PeerConnection implements ClientResponseObserver<RequestBatch, AnswerBatch> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final Duration GREETING_LIMIT = Duration.ofSeconds(5);
     private static final int MESSAGE_OPERATIONS = 1024;
@@ -86,13 +83,13 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private final NettyEventLoop loop;
     private final PeerConnector connector;
 
-    private final ArrayDeque<PeerOperation> queue = new ArrayDeque<>();
+    private final ArrayDeque<WireOperation> queue = new ArrayDeque<>();
     private long queuedBytes;
     private boolean drainScheduled;
     private EventLoop.@Nullable Timer deferral;
 
     private @Nullable ManagedChannel channel;
-    private @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
+    private @Nullable ClientCallStreamObserver<RequestBatch> stream;
     private EventLoop.@Nullable Timer timer;
 
     /** The stream that this one renews. It stays open until the peer closes it with its certificate. */
@@ -154,7 +151,8 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
                     .keepAliveWithoutCalls(true)
                     .build();
             channel = opened;
-            var unused = ReplicaServiceGrpc.newStub(peer.introduced(opened)).exchange(this);
+            var unused = ClientCalls.asyncBidiStreamingCall(
+                    peer.introduced(opened).newCall(PeerGrpcService.EXCHANGE, CallOptions.DEFAULT), this);
         }));
     }
 
@@ -219,13 +217,13 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             transport.queueFull.increment();
             return PeerTransport.NOT_SENT;
         }
-        PeerOperation operation = PeerCodec.operation(operationId, request, timeout);
-        if (operation.getSerializedSize() > largestOperation) {
+        WireOperation operation = new WireOperation(operationId, request, timeout);
+        if (operation.size() > largestOperation) {
             transport.tooLarge.increment();
             return PeerTransport.TOO_LARGE;
         }
         queue.add(operation);
-        queuedBytes += operation.getSerializedSize();
+        queuedBytes += operation.size();
         if (deferred && queuedBytes < DEFERRED_BYTES) {
             transport.requestsDeferred.increment();
             drainLater();
@@ -256,14 +254,14 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     }
 
     @Override
-    public void beforeStart(ClientCallStreamObserver<ExchangeRequest> requests) {
+    public void beforeStart(ClientCallStreamObserver<RequestBatch> requests) {
         stream = requests;
         // The channel may call from any thread, and the state belongs to the loop.
         requests.setOnReadyHandler(() -> onLoop(this::ready));
     }
 
     private void ready() {
-        ClientCallStreamObserver<ExchangeRequest> out = stream;
+        ClientCallStreamObserver<RequestBatch> out = stream;
         if (out == null || ended) {
             return;
         }
@@ -279,7 +277,9 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             } else {
                 greeting.setStreamOfLoop(streamId);
             }
-            out.onNext(ExchangeRequest.newBuilder().setGreeting(greeting).build());
+            RequestBatch first = new RequestBatch();
+            first.greeting = greeting.build();
+            out.onNext(first);
         }
         drain();
     }
@@ -297,80 +297,83 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             deferral.cancel();
             deferral = null;
         }
-        ClientCallStreamObserver<ExchangeRequest> out = stream;
+        ClientCallStreamObserver<RequestBatch> out = stream;
         while (out != null && established && !ended && !queue.isEmpty() && out.isReady()) {
-            ExchangeRequest.Builder message = ExchangeRequest.newBuilder();
+            RequestBatch message = new RequestBatch();
             long bytes = 0;
             while (!queue.isEmpty()
-                    && message.getOperationsCount() < MESSAGE_OPERATIONS
+                    && message.operations.size() < MESSAGE_OPERATIONS
                     && bytes < PeerLimits.BATCH_BYTES) {
-                PeerOperation operation = queue.remove();
-                bytes += operation.getSerializedSize();
-                message.addOperations(operation);
+                WireOperation operation = queue.remove();
+                bytes += operation.size();
+                message.operations.add(operation);
             }
             queuedBytes -= bytes;
             Check.state(queue.isEmpty() == (queuedBytes == 0), "the queue of a connection and its size disagree");
             transport.messagesSent.increment();
-            transport.requestsSent.add(message.getOperationsCount());
+            transport.requestsSent.add(message.operations.size());
             PeerStream opposite =
                     bytes <= CARRYING_BYTES && peerLoad < CARRYING_LOAD ? peer.oppositeStream(peerLoop) : null;
             if (opposite != null && transport.context.clock().nanos() - answeredAtNanos < CARRYING_NANOS) {
                 opposite.moveAnswersTo(message, peerBoot, CARRYING_BYTES);
-                transport.answersCarried.add(message.getAnswersCount());
+                transport.answersCarried.add(message.answers.size());
             }
-            out.onNext(message.build());
+            out.onNext(message);
         }
     }
 
     @Override
-    public void onNext(ExchangeResponse response) {
+    public void onNext(AnswerBatch response) {
         onLoop(() -> received(response));
     }
 
-    private void received(ExchangeResponse response) {
+    private void received(AnswerBatch response) {
         if (ended) {
             return;
         }
         liveness.heard();
         stalled(false);
         if (!established) {
-            Optional<String> objection = response.hasGreeting()
-                    ? peer.objectionTo(response.getGreeting(), address)
-                    : Optional.of(address + " did not greet");
+            PeerGreeting greeting = response.greeting;
+            if (greeting == null) {
+                end(ConnectionEnd.mismatch(address + " did not greet"));
+                return;
+            }
+            Optional<String> objection = peer.objectionTo(greeting, address);
             if (objection.isPresent()) {
                 // Also if the peer was removed: NODE_REMOVED would mean this node.
                 end(ConnectionEnd.mismatch(objection.get()));
                 return;
             }
-            if (predecessor != null && response.getGreeting().getBoot() != predecessor.peerBoot) {
+            if (predecessor != null && greeting.getBoot() != predecessor.peerBoot) {
                 close(address + " leads to another process now");
                 return;
             }
-            missedItsLoop = connector.missedItsLoop(response.getGreeting());
+            missedItsLoop = connector.missedItsLoop(greeting);
             if (missedItsLoop) {
                 close(address + " has another number of event loops");
                 return;
             }
-            establish(response.getGreeting());
+            establish(greeting);
         }
-        if (response.getRingVersion() != 0) {
-            peer.heardOfRing(response.getRingVersion());
+        if (response.ringVersion != 0) {
+            peer.heardOfRing(response.ringVersion);
         }
-        peerLoad = response.getLoad();
-        heardOfShare(response.hasShare() ? response.getShare() : OwnerOrder.FULL_SHARE);
-        peer.heardOfTime(response.getClusterMillis());
-        answered(response.getAnswersList());
+        peerLoad = response.load;
+        heardOfShare(response.share);
+        peer.heardOfTime(response.clusterMillis);
+        answered(response.answers);
     }
 
     /** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
-    void carried(ExchangeRequest message) {
-        if (message.getAnsweredStream() == streamId && established && !ended) {
+    void carried(RequestBatch message) {
+        if (message.answeredStream == streamId && established && !ended) {
             liveness.heard();
             stalled(false);
-            heardOfShare(message.hasShare() ? message.getShare() : OwnerOrder.FULL_SHARE);
+            heardOfShare(message.share);
             guarded(() -> {
-                peer.heardOfTime(message.getClusterMillis());
-                answered(message.getAnswersList());
+                peer.heardOfTime(message.clusterMillis);
+                answered(message.answers);
             });
         }
     }
@@ -383,12 +386,12 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
     }
 
-    private void answered(List<PeerAnswer> answers) {
+    private void answered(List<WireAnswer> answers) {
         answeredAtNanos = transport.context.clock().nanos();
-        for (PeerAnswer answer : answers) {
+        for (WireAnswer answer : answers) {
             PeerReply reply;
             try {
-                reply = PeerCodec.reply(answer);
+                reply = answer.reply();
             } catch (MalformedException | IllegalArgumentException unreadable) {
                 // The caller's timeout then reports the outcome as unknown, which is right.
                 if (transport.logLimits.permits(peer.toString())) {
@@ -396,7 +399,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
                 }
                 continue;
             }
-            peer.answered(number, answer.getId(), reply);
+            peer.answered(number, answer.id(), reply);
         }
     }
 
@@ -435,7 +438,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
         stalled(state == ConnectionState.STALLED);
         if (state != ConnectionState.ACTIVE && stream != null && stream.isReady()) {
-            stream.onNext(ExchangeRequest.getDefaultInstance());
+            stream.onNext(new RequestBatch());
         }
         watch();
         renewIfAsked();

@@ -7,18 +7,24 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Standstill;
-import dev.quorate.proto.peer.v1.ExchangeRequest;
-import dev.quorate.proto.peer.v1.ExchangeResponse;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.wire.WireMarshaller;
+import dev.quorate.server.grpc.wire.WireService;
 import dev.quorate.server.system.LogRateLimits;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +35,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of the peers' streams that end at one event loop. */
-public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImplBase {
+public final class PeerGrpcService implements BindableService {
+    /** The only method, for both its ends. */
+    static final MethodDescriptor<RequestBatch, AnswerBatch> EXCHANGE =
+            ReplicaServiceGrpc.getExchangeMethod().toBuilder(
+                            WireMarshaller.of(RequestBatch::read), WireMarshaller.of(AnswerBatch::read))
+                    .build();
+
     /** Takes a peer's request; {@code answer} is called at most once. */
     public interface Requests {
         void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
@@ -119,8 +131,14 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     }
 
     @Override
-    public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
-        PeerStream stream = new PeerStream((ServerCallStreamObserver<ExchangeResponse>) observer, this);
+    public ServerServiceDefinition bindService() {
+        return WireService.of(
+                ReplicaServiceGrpc.getServiceDescriptor(),
+                List.of(ServerMethodDefinition.create(EXCHANGE, ServerCalls.asyncBidiStreamingCall(this::exchange))));
+    }
+
+    private StreamObserver<RequestBatch> exchange(StreamObserver<AnswerBatch> observer) {
+        PeerStream stream = new PeerStream((ServerCallStreamObserver<AnswerBatch>) observer, this);
         open.add(stream);
         stream.open();
         return stream;

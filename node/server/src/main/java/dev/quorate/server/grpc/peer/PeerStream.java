@@ -6,19 +6,13 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.ClusterGreeting;
-import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.MalformedException;
-import dev.quorate.proto.peer.v1.ExchangeRequest;
-import dev.quorate.proto.peer.v1.ExchangeResponse;
-import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
-import dev.quorate.proto.peer.v1.PeerOperation;
-import dev.quorate.proto.peer.v1.PeerRefusal;
 import dev.quorate.server.grpc.Comeback;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
@@ -39,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * One peer's stream of requests. The answers of one pass of the event loop leave in one message. With too many requests under way, the node reads no
  * further message, until flow control stops the sender.
  */
-final class PeerStream implements StreamObserver<ExchangeRequest> {
+final class PeerStream implements StreamObserver<RequestBatch> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
 
     /** With this many unanswered operations, the node reads no further message. An operation without an answer ends at its timeout. */
@@ -57,16 +51,17 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         void accept(PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
     }
 
-    private final ServerCallStreamObserver<ExchangeResponse> observer;
+    private final ServerCallStreamObserver<AnswerBatch> observer;
     private final ServerContext context;
     private final ConnectionLiveness liveness;
     private final PeerGrpcService service;
     private final Caller caller = PeerPortGuard.caller();
-    private final ArrayDeque<PeerAnswer> answers = new ArrayDeque<>();
-    private final ArrayDeque<PeerAnswer> largeAnswers = new ArrayDeque<>();
+    private final ArrayDeque<WireAnswer> answers = new ArrayDeque<>();
+    private final ArrayDeque<WireAnswer> largeAnswers = new ArrayDeque<>();
     // After the greeting: where requests go, their sender in words, and its id if it is a member.
     private @Nullable RequestSink sink;
     private String sender = "a peer";
+    private String sending = "answers to " + sender;
     private @Nullable NodeId peer;
     /** The boot number of the peer's process, which is unique. */
     private long boot;
@@ -92,7 +87,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private long sentBytes;
 
-    PeerStream(ServerCallStreamObserver<ExchangeResponse> observer, PeerGrpcService service) {
+    PeerStream(ServerCallStreamObserver<AnswerBatch> observer, PeerGrpcService service) {
 
         this.observer = observer;
         this.context = service.context;
@@ -116,24 +111,25 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     }
 
     @Override
-    public void onNext(ExchangeRequest message) {
+    public void onNext(RequestBatch message) {
         if (closed) {
             return;
         }
         liveness.heard();
         if (sink == null) {
             sink = greet(message);
+            sending = "answers to " + sender;
             if (sink == null) {
                 return;
             }
-        } else if (message.getOperationsCount() == 0) {
+        } else if (message.operations.isEmpty()) {
             signOfLifeDue = true;
             scheduleDrain();
         }
-        for (PeerOperation operation : message.getOperationsList()) {
+        for (WireOperation operation : message.operations) {
             begin(sink, operation);
         }
-        PeerConnection opposite = message.getAnswersCount() == 0 ? null : oppositeConnection();
+        PeerConnection opposite = message.answers.isEmpty() ? null : oppositeConnection();
         if (opposite != null) {
             opposite.carried(message);
         }
@@ -146,32 +142,31 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     }
 
     /** Adds waiting small answers to a message of requests, if that goes to the process which has asked. */
-    void moveAnswersTo(ExchangeRequest.Builder message, long receiverBoot, int mostBytes) {
+    void moveAnswersTo(RequestBatch message, long receiverBoot, int mostBytes) {
         if (streamId == 0 || receiverBoot != boot || answers.isEmpty()) {
             return;
         }
         long bytes = 0;
         while (!answers.isEmpty() && bytes < mostBytes) {
-            PeerAnswer answer = answers.remove();
-            bytes += answer.getSerializedSize();
-            message.addAnswers(answer);
+            WireAnswer answer = answers.remove();
+            bytes += answer.size();
+            message.answers.add(answer);
         }
-        message.setAnsweredStream(streamId).setClusterMillis(service.confirmedMillis.getAsLong());
-        if (service.share.getAsInt() < OwnerOrder.FULL_SHARE) {
-            message.setShare(service.share.getAsInt());
-        }
+        message.answeredStream = streamId;
+        message.clusterMillis = service.confirmedMillis.getAsLong();
+        message.share = service.share.getAsInt();
         heldBytes -= bytes;
         owe(-bytes);
         // There may be room for the peer's next message now.
         scheduleDrain();
     }
 
-    private @Nullable RequestSink greet(ExchangeRequest message) {
-        if (!message.hasGreeting()) {
+    private @Nullable RequestSink greet(RequestBatch message) {
+        PeerGreeting greeting = message.greeting;
+        if (greeting == null) {
             refuse(StatusMapping.peerProtocolBroken("The first message of a peer must be its greeting."));
             return null;
         }
-        PeerGreeting greeting = message.getGreeting();
         if (greeting.hasLink() && service.links.isPresent()) {
             return greetCluster(greeting, service.links.get());
         }
@@ -252,20 +247,21 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private void answerGreeting(PeerGreeting own) {
         greetingAnswered = true;
-        observer.onNext(response()
-                .setGreeting(service.limits.addTo(own).toBuilder()
-                        .setLoops(context.loop().siblings().size())
-                        .setLoop(context.loop().index()))
-                .setRingVersion(own.hasLink() ? service.identity.epoch() : 0)
-                .build());
+        AnswerBatch first = response();
+        first.greeting = service.limits.addTo(own).toBuilder()
+                .setLoops(context.loop().siblings().size())
+                .setLoop(context.loop().index())
+                .build();
+        first.ringVersion = own.hasLink() ? service.identity.epoch() : 0;
+        observer.onNext(first);
     }
 
-    private ExchangeResponse.Builder response() {
-        ExchangeResponse.Builder message = ExchangeResponse.newBuilder()
-                .setLoad(service.load.getAsInt())
-                .setClusterMillis(service.confirmedMillis.getAsLong());
-        int share = service.share.getAsInt();
-        return share < OwnerOrder.FULL_SHARE ? message.setShare(share) : message;
+    private AnswerBatch response() {
+        AnswerBatch message = new AnswerBatch();
+        message.load = service.load.getAsInt();
+        message.clusterMillis = service.confirmedMillis.getAsLong();
+        message.share = service.share.getAsInt();
+        return message;
     }
 
     /** Tells a member at once, even if it waits for no answer. */
@@ -323,28 +319,28 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
                 .orElse(refusal);
     }
 
-    private void begin(RequestSink to, PeerOperation operation) {
+    private void begin(RequestSink to, WireOperation operation) {
         service.received.increment();
-        long id = operation.getId();
+        long id = operation.id();
         PeerRequest request;
         try {
-            request = PeerCodec.request(operation);
+            request = operation.request();
         } catch (MalformedException | IllegalArgumentException unreadable) {
             service.malformed.increment();
             if (service.refusalLines.permits(sender)) {
                 LOG.warn("{} sent operation {} that cannot be decoded: {}", sender, id, unreadable.getMessage());
             }
-            answer(PeerCodec.answer(id, new PeerReply.Refused(PeerReply.Refusal.MALFORMED)));
+            answer(new WireAnswer(id, new PeerReply.Refused(PeerReply.Refusal.MALFORMED)));
             return;
         }
         Metrics.Counter traffic =
                 isOfAnotherCluster() ? service.traffic.linkCounter(request) : service.traffic.counter(request);
-        OpenRequest pending = new OpenRequest(id, request, operation.getSerializedSize(), traffic);
+        OpenRequest pending = new OpenRequest(id, request, operation.size(), traffic);
         open++;
         heldBytes += pending.size;
-        Duration timeout = PeerCodec.timeout(operation);
+        Duration timeout = operation.timeout();
         try {
-            to.accept(request, timeout, pending::answer);
+            to.accept(request, timeout, pending);
         } catch (RuntimeException defect) {
             context.defects().note("peer request", defect);
             pending.expire();
@@ -355,9 +351,9 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         }
     }
 
-    private void answer(PeerAnswer answer) {
+    private void answer(WireAnswer answer) {
         if (!closed) {
-            int size = answer.getSerializedSize();
+            int size = answer.size();
             (size > SMALL_BYTES ? largeAnswers : answers).add(answer);
             heldBytes += size;
             owe(size);
@@ -378,32 +374,32 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             opposite.drainEarly();
         }
         drainScheduled = false;
-        context.defects().confine("answers to " + sender, this::drain, () -> end("Sending answers failed."));
+        context.defects().confine(sending, this::drain, () -> end("Sending answers failed."));
     }
 
     private void drain() {
         lookWhetherTaken();
         while (!closed && greetingAnswered && (signOfLifeDue || waiting() > 0) && observer.isReady()) {
-            ExchangeResponse.Builder message = response();
+            AnswerBatch message = response();
             if (isOfAnotherCluster()) {
-                message.setRingVersion(service.identity.epoch());
+                message.ringVersion = service.identity.epoch();
             }
             long bytes = 0;
             while (!answers.isEmpty() && bytes < PeerLimits.BATCH_BYTES) {
-                PeerAnswer answer = answers.remove();
-                bytes += answer.getSerializedSize();
-                message.addAnswers(answer);
+                WireAnswer answer = answers.remove();
+                bytes += answer.size();
+                message.answers.add(answer);
             }
             // At least one large answer, however many small ones there are.
             for (boolean room = true; room && !largeAnswers.isEmpty(); room = bytes < PeerLimits.BATCH_BYTES) {
-                PeerAnswer answer = largeAnswers.remove();
-                bytes += answer.getSerializedSize();
-                message.addAnswers(answer);
+                WireAnswer answer = largeAnswers.remove();
+                bytes += answer.size();
+                message.answers.add(answer);
             }
             heldBytes -= bytes;
             signOfLifeDue = false;
             sentBytes += bytes;
-            observer.onNext(message.build());
+            observer.onNext(message);
             lookWhetherTaken();
         }
         receive();
@@ -468,7 +464,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     }
 
     /** One operation under way. */
-    private final class OpenRequest {
+    private final class OpenRequest implements Consumer<PeerReply> {
         private final long id;
         private final @Nullable Key key;
         private final int size;
@@ -484,25 +480,26 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             traffic.add(size);
         }
 
-        void answer(PeerReply reply) {
+        @Override
+        public void accept(PeerReply reply) {
             if (leave()) {
-                PeerAnswer answer = PeerCodec.answer(id, reply);
-                if (answer.getSerializedSize() > largestOperation) {
+                WireAnswer answer = new WireAnswer(id, reply);
+                boolean tooLarge = answer.size() > largestOperation;
+                if (tooLarge) {
                     if (reply instanceof PeerReply.ForwardedWrite) {
                         // The write was applied, and a refusal would deny that. The peer's timeout reports "unknown".
-                        tellTooLarge("the answer has " + answer.getSerializedSize()
-                                + " bytes, more than the limit of a message");
+                        tellTooLarge("the answer has " + answer.size() + " bytes, more than the limit of a message");
                         receive();
                         return;
                     }
-                    answer = PeerCodec.answer(id, TOO_LARGE);
+                    answer = new WireAnswer(id, TOO_LARGE);
                 }
-                if (answer.getRefused() == PeerRefusal.PEER_REFUSAL_RECORD_TOO_LARGE) {
+                if (tooLarge || TOO_LARGE.equals(reply)) {
                     tellTooLarge(
                             "the versions of both nodes together exceed the limit of a message or of the commit log");
                 }
-                traffic.add(answer.getSerializedSize());
-                PeerStream.this.answer(answer);
+                traffic.add(answer.size());
+                answer(answer);
             }
         }
 

@@ -82,7 +82,7 @@ class DefectTest {
                 client, call, operations(new ManualStorage()), context, 1000, () -> 1, client.ended::complete);
         long waiting = loop.ask(Patience.LIMIT, () -> {
             stream.open(PipelineResponse.Greeting.getDefaultInstance());
-            stream.onNext(request.build());
+            stream.onNext(StreamClient.sent(request.build()));
             return metrics.value("admission_arriving_bytes");
         });
         assertThat(waiting)
@@ -118,9 +118,9 @@ class DefectTest {
 
         loop.execute(() -> {
             loop.after(Duration.ZERO, () -> messagesAtNextPass.complete(client.messages));
-            stream.onNext(PipelineRequest.newBuilder()
+            stream.onNext(StreamClient.sent(PipelineRequest.newBuilder()
                     .addAllOperations(Collections.nCopies(32, PipelineRequest.Operation.getDefaultInstance()))
-                    .build());
+                    .build()));
         });
 
         assertThat(messagesAtNextPass.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
@@ -158,7 +158,7 @@ class DefectTest {
         private int messages;
 
         @Override
-        public void onNext(PipelineResponse message) {
+        void onMessage(PipelineResponse message) {
             if (++messages == 3) {
                 throw new IllegalStateException("planted");
             }

@@ -21,13 +21,17 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.wire.Encodings;
+import dev.quorate.server.grpc.wire.WireMessage;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -43,7 +47,7 @@ class KvCodecLawTest {
                     .setOptions(WriteOptions.newBuilder().setCarried(carried))
                     .build();
 
-            Result<ClientWrite> repeated = KvCodec.delete(delete).match(KvCodec::repeated, Result::<ClientWrite>failed);
+            Result<ClientWrite> repeated = decoded(delete).match(KvCodec::repeated, Result::<ClientWrite>failed);
 
             assertThat(repeated).isInstanceOf(carried ? Result.Failed.class : Result.Answered.class);
         }
@@ -72,7 +76,7 @@ class KvCodecLawTest {
                     .setOptions(options)
                     .build();
 
-            assertThat(KvCodec.get(request)).isEqualTo(Result.of(expected));
+            assertThat(decoded(request)).isEqualTo(Result.of(expected));
         });
     }
 
@@ -106,14 +110,14 @@ class KvCodecLawTest {
 
             Result<ClientWrite> decoded;
             if (delete) {
-                decoded = KvCodec.delete(DeleteRequest.newBuilder()
+                decoded = decoded(DeleteRequest.newBuilder()
                         .setBucket(expected.bucket())
                         .setKey(ProtoValues.wrap(expected.key()))
                         .setContext(ProtoValues.wrap(expected.contextToken()))
                         .setOptions(options)
                         .build());
             } else {
-                decoded = KvCodec.put(PutRequest.newBuilder()
+                decoded = decoded(PutRequest.newBuilder()
                         .setBucket(expected.bucket())
                         .setKey(ProtoValues.wrap(expected.key()))
                         .setValue(ProtoValues.wrap(expected.value()))
@@ -142,13 +146,13 @@ class KvCodecLawTest {
     }
 
     private static Object fixedExpiry(WriteOptions.Builder options) {
-        return KvCodec.put(PutRequest.newBuilder().setOptions(options).build())
+        return decoded(PutRequest.newBuilder().setOptions(options).build())
                 .<Object>match(ClientWrite::fixedExpiry, Failure::kind);
     }
 
     @Test
     void anEmptyBucketMeansTheDefaultOne() {
-        Result<ClientGet> get = KvCodec.get(GetRequest.getDefaultInstance());
+        Result<ClientGet> get = decoded(GetRequest.getDefaultInstance());
 
         assertThat(get.match(ClientGet::bucket, Failure::toString)).isEqualTo("default");
     }
@@ -159,7 +163,7 @@ class KvCodecLawTest {
                 .setOptions(ReadOptions.newBuilder().setR(-1))
                 .build();
 
-        assertThat(KvCodec.get(request).match(ClientGet::r, failure -> OptionalInt.empty()))
+        assertThat(decoded(request).match(ClientGet::r, failure -> OptionalInt.empty()))
                 .hasValue(Integer.MAX_VALUE);
     }
 
@@ -169,7 +173,7 @@ class KvCodecLawTest {
                 .setOptions(WriteOptions.newBuilder().setConsistencyValue(77))
                 .build();
 
-        assertThat(KvCodec.put(request).match(write -> null, Failure::kind)).isEqualTo(Failure.Kind.REQUEST_INVALID);
+        assertThat(decoded(request).match(write -> null, Failure::kind)).isEqualTo(Failure.Kind.REQUEST_INVALID);
     }
 
     @Test
@@ -178,7 +182,7 @@ class KvCodecLawTest {
                 .setOptions(ReadOptions.newBuilder().setModeValue(77))
                 .build();
 
-        assertThat(KvCodec.get(request).match(get -> null, Failure::kind)).isEqualTo(Failure.Kind.REQUEST_INVALID);
+        assertThat(decoded(request).match(get -> null, Failure::kind)).isEqualTo(Failure.Kind.REQUEST_INVALID);
     }
 
     @Test
@@ -198,7 +202,7 @@ class KvCodecLawTest {
                 Bytes.utf8("token"),
                 new Report(new NodeId(2), List.of(new NodeId(2), new NodeId(3)), 2, 1, List.of(new NodeId(4))));
 
-        GetResponse response = KvCodec.getResponse(answer);
+        GetResponse response = Encodings.parsed(WireMessage.of(answer, AnswerLayouts::get), GetResponse.parser());
 
         assertThat(response.getContext()).isEqualTo(ByteString.copyFromUtf8("token"));
         assertThat(response.getSiblings(0).getValue()).isEqualTo(ByteString.copyFromUtf8("v"));
@@ -213,8 +217,12 @@ class KvCodecLawTest {
         assertThat(response.getReport().getHintedList()).containsExactly("n4");
         assertThat(response.getReport().getStrict()).isFalse();
         assertThat(response.getWeakNotFound()).isFalse();
-        assertThat(KvCodec.putResponse(answer).getSiblingsList()).isEqualTo(response.getSiblingsList());
-        assertThat(KvCodec.deleteResponse(answer).getReport()).isEqualTo(response.getReport());
+        assertThat(Encodings.parsed(WireMessage.of(answer, AnswerLayouts::put), PutResponse.parser())
+                        .getSiblingsList())
+                .isEqualTo(response.getSiblingsList());
+        assertThat(Encodings.parsed(WireMessage.of(answer, AnswerLayouts::delete), DeleteResponse.parser())
+                        .getReport())
+                .isEqualTo(response.getReport());
     }
 
     @Test
@@ -225,6 +233,18 @@ class KvCodecLawTest {
 
         assertThat(KvCodec.sibling(tombstone).hasValue()).isFalse();
         assertThat(KvCodec.sibling(empty).hasValue()).isTrue();
+    }
+
+    private static Result<ClientGet> decoded(GetRequest request) {
+        return ((GetFields) Encodings.received(request, KeyRequest.decoder(KeyCall.GET))).decoded();
+    }
+
+    private static Result<ClientWrite> decoded(PutRequest request) {
+        return ((WriteFields) Encodings.received(request, KeyRequest.decoder(KeyCall.PUT))).decoded();
+    }
+
+    private static Result<ClientWrite> decoded(DeleteRequest request) {
+        return ((WriteFields) Encodings.received(request, KeyRequest.decoder(KeyCall.DELETE))).decoded();
     }
 
     private static Bytes anyBytes(Random random) {

@@ -65,11 +65,11 @@ class PipelineStreamTest {
 
     @Test
     void aPingIsAnsweredWhileOperationsWait() throws Exception {
-        onLoop(() -> stream.onNext(puts(10)));
+        onLoop(() -> stream.onNext(StreamClient.sent(puts(10))));
         assertThat(capacity.operations()).isBetween(1, OPERATIONS - 1);
         assertThat(client.requested).isEqualTo(2);
 
-        onLoop(() -> stream.onNext(PipelineRequest.getDefaultInstance()));
+        onLoop(() -> stream.onNext(StreamClient.sent(PipelineRequest.getDefaultInstance())));
 
         assertThat(client.messages).filteredOn(PipelineResponse::getPong).hasSize(1);
         assertThat(outcomes()).isEmpty();
@@ -77,7 +77,7 @@ class PipelineStreamTest {
 
     @Test
     void operationsAreRefusedAfterHalfOfTheirTimeout() throws Exception {
-        onLoop(() -> stream.onNext(puts(10)));
+        onLoop(() -> stream.onNext(StreamClient.sent(puts(10))));
         onLoop(() -> time.pass(Duration.ofMillis(90)));
         assertThat(outcomes()).isEmpty();
 
@@ -95,7 +95,7 @@ class PipelineStreamTest {
     @Test
     void theNodeReadsAheadOnlyAFewMebibytesAndForgetsThemWithTheStream() throws Exception {
         for (int sent = 0; sent < client.requested && sent < 100; sent++) {
-            onLoop(() -> stream.onNext(puts(1000)));
+            onLoop(() -> stream.onNext(StreamClient.sent(puts(1000))));
         }
         assertThat(metrics.value("admission_arriving_bytes")).isBetween(4L << 20, 6L << 20);
 
@@ -109,7 +109,7 @@ class PipelineStreamTest {
                 .addAllOperations(Collections.nCopies(OPERATIONS, PipelineRequest.Operation.getDefaultInstance()))
                 .build();
 
-        onLoop(() -> stream.onNext(invalid));
+        onLoop(() -> stream.onNext(StreamClient.sent(invalid)));
         await().until(() -> loop.ask(Patience.LIMIT, () -> {
             time.pass(Duration.ZERO);
             return outcomes().size() == OPERATIONS;
@@ -153,7 +153,7 @@ class PipelineStreamTest {
         private int requested;
 
         @Override
-        public void onNext(PipelineResponse message) {
+        void onMessage(PipelineResponse message) {
             messages.add(message);
         }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.GetRequest;
-import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.server.grpc.wire.Encodings;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,18 +38,22 @@ class RedirectsTest {
                 .hasSize(Redirects.MOST_KEYS);
     }
 
-    private static Operation get(String bucket, String key) {
-        return Operation.newBuilder()
-                .setGet(GetRequest.newBuilder().setBucket(bucket).setKey(ByteString.copyFromUtf8(key)))
-                .build();
-    }
-
-    private static Operation put(String bucket, String key, int attempt) {
-        return Operation.newBuilder()
-                .setPut(PutRequest.newBuilder()
+    private static KeyRequest get(String bucket, String key) {
+        return Encodings.received(
+                GetRequest.newBuilder()
                         .setBucket(bucket)
                         .setKey(ByteString.copyFromUtf8(key))
-                        .setOptions(WriteOptions.newBuilder().setAttempt(attempt)))
-                .build();
+                        .build(),
+                KeyRequest.decoder(KeyCall.GET));
+    }
+
+    private static KeyRequest put(String bucket, String key, int attempt) {
+        return Encodings.received(
+                PutRequest.newBuilder()
+                        .setBucket(bucket)
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setOptions(WriteOptions.newBuilder().setAttempt(attempt))
+                        .build(),
+                KeyRequest.decoder(KeyCall.PUT));
     }
 }

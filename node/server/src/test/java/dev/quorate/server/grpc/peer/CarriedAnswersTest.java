@@ -15,6 +15,7 @@ import dev.quorate.server.config.Address;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.grpc.calls.Listening;
+import dev.quorate.server.grpc.wire.Encodings;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.Port;
@@ -135,10 +136,12 @@ class CarriedAnswersTest implements Clock {
     void answersForAnEarlierConnectionAreDropped() throws Exception {
         onLoop(() -> asker.transport
                 .connectionTo(N2)
-                .carried(ExchangeRequest.newBuilder()
-                        .setAnsweredStream(2)
-                        .addAnswers(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
-                        .build()));
+                .carried(Encodings.received(
+                        ExchangeRequest.newBuilder()
+                                .setAnsweredStream(2)
+                                .addAnswers(GeneratedPeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
+                                .build(),
+                        RequestBatch::read)));
 
         assertThat(asker.told.events).isEmpty();
     }

@@ -85,9 +85,8 @@ class CollectionCostTest {
     private boolean count(SimMessage message) {
         if (message.request() instanceof PeerRequest.OfCollection) {
             bytes += message.isRequest()
-                    ? PeerCodec.operation(1, message.request(), Duration.ofSeconds(10))
-                            .getSerializedSize()
-                    : PeerCodec.answer(1, message.reply()).getSerializedSize();
+                    ? new WireOperation(1, message.request(), Duration.ofSeconds(10)).size()
+                    : new WireAnswer(1, message.reply()).size();
         }
         return false;
     }

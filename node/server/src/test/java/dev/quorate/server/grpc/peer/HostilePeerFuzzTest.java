@@ -15,6 +15,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.MalformedException;
 import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerOperation;
+import dev.quorate.server.grpc.wire.Encodings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -80,8 +81,10 @@ class HostilePeerFuzzTest {
     private static void request(ManualCluster cluster, NodeId from, Random random) {
         PeerRequest request;
         try {
-            PeerOperation valid = PeerCodec.operation(1, PeerCodecLawTest.anyRequest(random), Duration.ofSeconds(1));
-            request = PeerCodec.request(PeerOperation.parseFrom(damaged(valid, random)));
+            PeerOperation valid =
+                    GeneratedPeerCodec.operation(1, PeerCodecLawTest.anyRequest(random), Duration.ofSeconds(1));
+            request =
+                    Encodings.decode(damaged(valid, random), WireOperation::new).request();
         } catch (InvalidProtocolBufferException | MalformedException | IllegalArgumentException unreadable) {
             return;
         }
@@ -97,15 +100,16 @@ class HostilePeerFuzzTest {
                         from,
                         request,
                         Duration.ofSeconds(1),
-                        reply -> assertThat(PeerCodec.answer(1, reply)).isNotNull());
+                        reply -> assertThat(new WireAnswer(1, reply).toByteArray())
+                                .isNotEmpty());
     }
 
     /** Ids are numbers in a row, so some of them are of requests that wait for this peer. */
     private static void answer(ManualCluster cluster, NodeId from, Random random) {
         PeerReply reply;
         try {
-            PeerAnswer valid = PeerCodec.answer(1, PeerCodecLawTest.anyReply(random));
-            reply = PeerCodec.reply(PeerAnswer.parseFrom(damaged(valid, random)));
+            PeerAnswer valid = GeneratedPeerCodec.answer(1, PeerCodecLawTest.anyReply(random));
+            reply = Encodings.decode(damaged(valid, random), WireAnswer::new).reply();
         } catch (InvalidProtocolBufferException | MalformedException | IllegalArgumentException unreadable) {
             return;
         }

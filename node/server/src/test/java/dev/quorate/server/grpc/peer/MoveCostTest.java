@@ -153,9 +153,9 @@ class MoveCostTest {
             digests += request instanceof PeerRequest.SyncRange range
                     ? range.held().size()
                     : 0;
-            bytes += PeerCodec.operation(1, request, Duration.ofSeconds(10)).getSerializedSize();
+            bytes += new WireOperation(1, request, Duration.ofSeconds(10)).size();
         } else {
-            bytes += PeerCodec.answer(1, message.reply()).getSerializedSize();
+            bytes += new WireAnswer(1, message.reply()).size();
         }
         return false;
     }

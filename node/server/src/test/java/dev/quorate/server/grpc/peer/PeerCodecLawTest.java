@@ -68,6 +68,7 @@ import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.Read;
 import dev.quorate.proto.peer.v1.Replicate;
 import dev.quorate.proto.peer.v1.ReplicateCause;
+import dev.quorate.server.grpc.wire.Encodings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -87,12 +88,13 @@ class PeerCodecLawTest {
             long id = random.nextLong();
             Duration timeout = Duration.ofNanos(1000L * (1 + random.nextInt(Integer.MAX_VALUE)));
 
-            PeerOperation sent = PeerCodec.operation(id, request, timeout);
-            PeerOperation arrived = parsed(PeerOperation.parser(), sent.toByteString());
+            WireOperation arrived = Encodings.received(
+                    Encodings.parsed(new WireOperation(id, request, timeout), PeerOperation.parser()),
+                    WireOperation::new);
 
-            assertThat(arrived.getId()).isEqualTo(id);
-            assertThat(PeerCodec.timeout(arrived)).isEqualTo(timeout);
-            assertThat(PeerCodec.request(arrived)).isEqualTo(request);
+            assertThat(arrived.id()).isEqualTo(id);
+            assertThat(arrived.timeout()).isEqualTo(timeout);
+            assertThat(arrived.request()).isEqualTo(request);
         });
     }
 
@@ -103,11 +105,11 @@ class PeerCodecLawTest {
             PeerReply reply = anyReply(random);
             long id = random.nextLong();
 
-            PeerAnswer sent = PeerCodec.answer(id, reply);
-            PeerAnswer arrived = parsed(PeerAnswer.parser(), sent.toByteString());
+            WireAnswer arrived = Encodings.received(
+                    Encodings.parsed(new WireAnswer(id, reply), PeerAnswer.parser()), WireAnswer::new);
 
-            assertThat(arrived.getId()).isEqualTo(id);
-            assertThat(PeerCodec.reply(arrived)).isEqualTo(reply);
+            assertThat(arrived.id()).isEqualTo(id);
+            assertThat(arrived.reply()).isEqualTo(reply);
         });
     }
 
@@ -115,14 +117,14 @@ class PeerCodecLawTest {
     void everyRefusalAndEveryFailureTravels() {
         for (PeerReply.Refusal refusal : PeerReply.Refusal.values()) {
             PeerReply reply = new PeerReply.Refused(refusal);
-            assertThat(PeerCodec.reply(PeerCodec.answer(1, reply))).isEqualTo(reply);
+            assertThat(PeerCodec.reply(PeerCodec.answer(reply))).isEqualTo(reply);
         }
         for (Failure.Kind kind : Failure.Kind.values()) {
             Failure failure = Failure.of(kind).with("required", 2).with("node", "n3");
             PeerReply get = new PeerReply.ForwardedGet(Result.failed(failure));
             PeerReply write = new PeerReply.ForwardedWrite(Result.failed(failure));
-            assertThat(PeerCodec.reply(PeerCodec.answer(1, get))).isEqualTo(get);
-            assertThat(PeerCodec.reply(PeerCodec.answer(1, write))).isEqualTo(write);
+            assertThat(PeerCodec.reply(PeerCodec.answer(get))).isEqualTo(get);
+            assertThat(PeerCodec.reply(PeerCodec.answer(write))).isEqualTo(write);
         }
     }
 
@@ -147,13 +149,13 @@ class PeerCodecLawTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .build();
 
-        assertThatThrownBy(() -> PeerCodec.request(PeerOperation.getDefaultInstance()))
+        assertThatThrownBy(() -> request(PeerOperation.getDefaultInstance()))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> PeerCodec.request(PeerOperation.newBuilder()
+        assertThatThrownBy(() -> request(PeerOperation.newBuilder()
                         .setRead(Read.getDefaultInstance())
                         .build()))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> PeerCodec.request(PeerOperation.newBuilder()
+        assertThatThrownBy(() -> request(PeerOperation.newBuilder()
                         .setReplicate(Replicate.newBuilder()
                                 .setKey(key)
                                 .setObject(ByteString.copyFromUtf8("junk"))
@@ -171,23 +173,20 @@ class PeerCodecLawTest {
     void damagedBytesCauseOnlyExpectedExceptions() {
         forEachSeed(2000, seed -> {
             Random random = new Random(seed);
-            byte[] bytes = PeerCodec.operation(1, anyRequest(random), Duration.ofSeconds(1))
+            byte[] bytes = GeneratedPeerCodec.operation(1, anyRequest(random), Duration.ofSeconds(1))
                     .toByteArray();
             bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
             try {
-                assertThat(PeerCodec.request(PeerOperation.parseFrom(bytes))).isNotNull();
+                assertThat(Encodings.decode(bytes, WireOperation::new).request())
+                        .isNotNull();
             } catch (InvalidProtocolBufferException | MalformedException | IllegalArgumentException named) {
                 assertThat(named).isNotNull();
             }
         });
     }
 
-    private static <T> T parsed(com.google.protobuf.Parser<T> parser, ByteString bytes) {
-        try {
-            return parser.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException unreadable) {
-            throw new AssertionError(unreadable);
-        }
+    private static PeerRequest request(PeerOperation operation) {
+        return Encodings.received(operation, WireOperation::new).request();
     }
 
     private static VersionedObject anyRegister(Random random) {
@@ -631,7 +630,7 @@ class PeerCodecLawTest {
                 .get(random.nextInt(3));
     }
 
-    private static VersionedObject anyObject(Random random) {
+    static VersionedObject anyObject(Random random) {
         CausalContext context = anyContext(random);
         List<Sibling> siblings = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {

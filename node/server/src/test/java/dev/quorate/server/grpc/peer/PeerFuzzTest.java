@@ -3,8 +3,7 @@ package dev.quorate.server.grpc.peer;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.Fuzzing;
 import dev.quorate.core.version.MalformedException;
-import dev.quorate.proto.peer.v1.PeerAnswer;
-import dev.quorate.proto.peer.v1.PeerOperation;
+import dev.quorate.server.grpc.wire.Encodings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -23,23 +22,23 @@ class PeerFuzzTest {
     @Test
     void requests() throws Exception {
         Fuzzing.of(
-                        bytes -> PeerCodec.request(PeerOperation.parseFrom(bytes)),
+                        bytes -> Encodings.decode(bytes, WireOperation::new).request(),
                         InvalidProtocolBufferException.class,
                         MalformedException.class,
                         IllegalArgumentException.class)
-                .from(messages(
-                        random -> PeerCodec.operation(1, PeerCodecLawTest.anyRequest(random), Duration.ofSeconds(1))
-                                .toByteArray()));
+                .from(messages(random -> GeneratedPeerCodec.operation(
+                                1, PeerCodecLawTest.anyRequest(random), Duration.ofSeconds(1))
+                        .toByteArray()));
     }
 
     @Test
     void answers() throws Exception {
         Fuzzing.of(
-                        bytes -> PeerCodec.reply(PeerAnswer.parseFrom(bytes)),
+                        bytes -> Encodings.decode(bytes, WireAnswer::new).reply(),
                         InvalidProtocolBufferException.class,
                         MalformedException.class,
                         IllegalArgumentException.class)
-                .from(messages(random ->
-                        PeerCodec.answer(1, PeerCodecLawTest.anyReply(random)).toByteArray()));
+                .from(messages(random -> GeneratedPeerCodec.answer(1, PeerCodecLawTest.anyReply(random))
+                        .toByteArray()));
     }
 }

@@ -140,8 +140,8 @@ class PeerGrpcServiceTest {
         Caller caller = new Caller();
         caller.greet();
         caller.out.onNext(ExchangeRequest.newBuilder()
-                .addOperations(PeerCodec.operation(11, REQUEST, Duration.ofSeconds(3)))
-                .addOperations(PeerCodec.operation(12, REQUEST, Duration.ofSeconds(3)))
+                .addOperations(GeneratedPeerCodec.operation(11, REQUEST, Duration.ofSeconds(3)))
+                .addOperations(GeneratedPeerCodec.operation(12, REQUEST, Duration.ofSeconds(3)))
                 .build());
         Asked first = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
         Asked second = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -166,7 +166,7 @@ class PeerGrpcServiceTest {
         Caller caller = new Caller();
         caller.greet();
         caller.out.onNext(ExchangeRequest.newBuilder()
-                .addOperations(PeerCodec.operation(11, REQUEST, Duration.ofSeconds(30)))
+                .addOperations(GeneratedPeerCodec.operation(11, REQUEST, Duration.ofSeconds(30)))
                 .build());
         Asked first = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
 
@@ -206,7 +206,7 @@ class PeerGrpcServiceTest {
         caller.greet();
 
         caller.out.onNext(ExchangeRequest.newBuilder()
-                .addOperations(PeerCodec.operation(1, REQUEST, Duration.ofMillis(666)))
+                .addOperations(GeneratedPeerCodec.operation(1, REQUEST, Duration.ofMillis(666)))
                 .build());
         caller.out.onNext(ExchangeRequest.getDefaultInstance());
 
@@ -408,7 +408,7 @@ class PeerGrpcServiceTest {
         for (int i = 0; i < batches; i++) {
             ExchangeRequest.Builder message = ExchangeRequest.newBuilder();
             for (int j = 0; j < batch; j++) {
-                message.addOperations(PeerCodec.operation(i * batch + j, REQUEST, Duration.ofSeconds(60)));
+                message.addOperations(GeneratedPeerCodec.operation(i * batch + j, REQUEST, Duration.ofSeconds(60)));
             }
             caller.out.onNext(message.build());
         }
@@ -454,7 +454,7 @@ class PeerGrpcServiceTest {
                 1);
         for (int id = 1; id <= 20; id++) {
             caller.out.onNext(ExchangeRequest.newBuilder()
-                    .addOperations(PeerCodec.operation(id, large, Duration.ofSeconds(60)))
+                    .addOperations(GeneratedPeerCodec.operation(id, large, Duration.ofSeconds(60)))
                     .build());
         }
 
@@ -470,8 +470,8 @@ class PeerGrpcServiceTest {
         Caller caller = new Caller();
         caller.greet();
         caller.out.onNext(ExchangeRequest.newBuilder()
-                .addOperations(PeerCodec.operation(1, REQUEST, Duration.ofSeconds(60)))
-                .addOperations(PeerCodec.operation(2, REQUEST, Duration.ofSeconds(60)))
+                .addOperations(GeneratedPeerCodec.operation(1, REQUEST, Duration.ofSeconds(60)))
+                .addOperations(GeneratedPeerCodec.operation(2, REQUEST, Duration.ofSeconds(60)))
                 .build());
         await().until(() -> asked.size() == 2);
         Actor actor = new Actor(1, 1, 1);

@@ -108,7 +108,7 @@ class PeerGrpcTransportTest {
                 .startsWith(1L, 2L)
                 .endsWith(100L);
         peer.out.onNext(ExchangeResponse.newBuilder()
-                .addAnswers(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
+                .addAnswers(GeneratedPeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
                 .build());
         assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(new PeerFixture.Told.Reply(N2, connection, 7, PeerReply.Replicated.INSTANCE));
@@ -183,7 +183,7 @@ class PeerGrpcTransportTest {
             peer.out.onNext(ExchangeResponse.newBuilder()
                     .addAllAnswers(Collections.nCopies(
                             100, PeerAnswer.newBuilder().setId(1).build()))
-                    .addAnswers(PeerCodec.answer(2, PeerReply.Replicated.INSTANCE))
+                    .addAnswers(GeneratedPeerCodec.answer(2, PeerReply.Replicated.INSTANCE))
                     .build());
 
             assertThat(told.events.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
@@ -248,7 +248,7 @@ class PeerGrpcTransportTest {
             return id;
         });
 
-        int size = PeerCodec.operation(1, REQUEST, TIMEOUT).getSerializedSize();
+        int size = GeneratedPeerCodec.operation(1, REQUEST, TIMEOUT).getSerializedSize();
         assertThat((long) accepted * size).isBetween(QUEUE_BYTES, QUEUE_BYTES + size);
         assertThat(onLoop(() -> metrics.value("peer_requests_refused_total"))).isEqualTo(1);
     }

@@ -1,0 +1,62 @@
+package dev.quorate.server.grpc.wire;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.quorate.core.model.Check;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** A message that lists its own fields. It refers to its keys and values, and copies them only when it is written. It must not change once it has a size. */
+public abstract class WireMessage {
+    private static final int NOT_COUNTED = -1;
+
+    private int size;
+
+    protected WireMessage() {
+        this(NOT_COUNTED);
+    }
+
+    /** For a message that has arrived with this size. */
+    protected WireMessage(int size) {
+        this.size = size;
+    }
+
+    public static <T> WireMessage of(T value, FieldWriter.Layout<T> layout) {
+        return new WireMessage() {
+            @Override
+            protected void writeFields(FieldWriter out) {
+                layout.write(out, value);
+            }
+        };
+    }
+
+    protected abstract void writeFields(FieldWriter out);
+
+    /** In bytes. */
+    public final int size() {
+        if (size == NOT_COUNTED) {
+            FieldWriter counter = new FieldWriter(null);
+            writeFields(counter);
+            size = counter.countedBytes();
+        }
+        return size;
+    }
+
+    /** Fills the first {@link #size} bytes. */
+    public final void writeTo(byte[] buffer) {
+        CodedOutputStream target = CodedOutputStream.newInstance(buffer, 0, size());
+        writeFields(new FieldWriter(target));
+        Check.state(target.spaceLeft() == 0, "a message has changed since it was counted");
+    }
+
+    final void writeTo(OutputStream stream) throws IOException {
+        CodedOutputStream target = CodedOutputStream.newInstance(stream);
+        writeFields(new FieldWriter(target));
+        target.flush();
+    }
+
+    public final byte[] toByteArray() {
+        byte[] bytes = new byte[size()];
+        writeTo(bytes);
+        return bytes;
+    }
+}
