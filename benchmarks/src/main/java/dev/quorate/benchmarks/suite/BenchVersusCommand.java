@@ -43,6 +43,9 @@ import picocli.CommandLine.Parameters;
             "Both get their load from the clients of this build: 100 B, 64 in flight. The margin is two standard errors"
                     + " of the rounds. Two processes of one build differ by a few percent too, so use several --starts.",
             "",
+            "At the maximum, it also counts the bytes that three nodes allocate for an operation of the SDK, in one more turn of 2 s for each case."
+                    + " It reads them with the JDK's jcmd.",
+            "",
             "With --rate, --reads, --in-flight, --type, --keys or --key-count, only three nodes and the SDK are measured, in turns of a second.",
             "",
             "With --rate, the warm-up runs at the maximum. It then goes on at the rate until the compilers use less than 3 %% of the nodes' processor"

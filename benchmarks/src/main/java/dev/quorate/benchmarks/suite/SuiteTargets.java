@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** One client for each subject of the suite, all for values of one size. */
 final class SuiteTargets implements AutoCloseable {
@@ -83,6 +84,16 @@ final class SuiteTargets implements AutoCloseable {
             throws InterruptedException {
         Load load = Loads.paced(target(what.subject()), rate, what.inFlight(), what.mix(), chooser, seed);
         return Loads.measured(load, processes(what.subject()), settle, duration);
+    }
+
+    /** Runs the case at the maximum, and returns how many operations succeeded from its start to its end. */
+    long run(SuiteCase what, Duration duration) throws InterruptedException {
+        Load load = Loads.closed(target(what.subject()), what.inFlight(), what.mix(), chooser, 0);
+        Measurement.Begun begun = Measurement.begin(load, ServerProcesses.none());
+        load.start();
+        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+        load.stop();
+        return begun.end().operations();
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.Json;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** The turns of two builds in the same cases and rounds, and their report. Either all cases have a fixed rate, or none has. */
-record VersusResult(List<Row> rows) {
+record VersusResult(List<Row> rows, Map<SuiteCase, VersusAllocation> allocations) {
+    VersusResult(List<Row> rows) {
+        this(rows, new LinkedHashMap<>());
+    }
+
     /**
      * One turn, without its histograms, of which a long run would have too many.
      *
@@ -85,6 +90,7 @@ record VersusResult(List<Row> rows) {
     }
 
     void add(VersusResult start) {
+        start.allocations.forEach((what, counted) -> allocations.merge(what, counted, VersusAllocation::plus));
         for (int i = 0; i < rows.size(); i++) {
             rows.get(i).ours.addAll(start.rows.get(i).ours);
             rows.get(i).theirs.addAll(start.rows.get(i).theirs);
@@ -146,6 +152,7 @@ record VersusResult(List<Row> rows) {
     String text() {
         return format("This build, to the other one; geometric means of %d rounds.\n\n", rounds())
                 + (atRate() ? tableAtRate() : tableAtMaximum())
+                + tableOfAllocations()
                 + format(
                         "\nFailed operations: %d; this build %s, the other %s\n",
                         failed(), orNone(failures(Row::ours)), orNone(failures(Row::theirs)))
@@ -182,6 +189,20 @@ record VersusResult(List<Row> rows) {
                 + format("|all| |%s|%s|\n", orDash(overall(Sample::throughput)), orDash(overall(Sample::cpuMicros)));
     }
 
+    private String tableOfAllocations() {
+        if (allocations.isEmpty()) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder(
+                "\n|Bytes that all nodes allocate for an operation|This build|The other|Ratio|\n|---|---|---|---|\n");
+        allocations.forEach((what, counted) -> text.append(format("|%s|%s|\n", what.name(), counted.text())));
+        if (!allocations.values().stream().allMatch(VersusAllocation::isKnown)) {
+            text.append(
+                    "\nA dash means that no operation succeeded, or that jcmd could not read the nodes; it comes with a JDK.\n");
+        }
+        return text.toString();
+    }
+
     private String tableAtRate() {
         record Figure(String name, ToDoubleFunction<Sample> value) {}
         record Line(Row row, Figure figure) {}
@@ -213,6 +234,7 @@ record VersusResult(List<Row> rows) {
             ofCase.addProperty("name", row.name());
             ofCase.add("ours", Json.array(row.ours, Sample::json));
             ofCase.add("theirs", Json.array(row.theirs, Sample::json));
+            allocations.getOrDefault(row.what, VersusAllocation.NONE).addTo(ofCase);
             return ofCase;
         }));
     }

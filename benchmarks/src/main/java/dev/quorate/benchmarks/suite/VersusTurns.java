@@ -1,5 +1,6 @@
 package dev.quorate.benchmarks.suite;
 
+import dev.quorate.benchmarks.load.AllocatedBytes;
 import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.ServerProcesses;
@@ -8,6 +9,7 @@ import dev.quorate.benchmarks.suite.VersusResult.Row;
 import dev.quorate.benchmarks.suite.VersusResult.Sample;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,6 +23,9 @@ record VersusTurns(SuiteTargets ours, SuiteTargets theirs, Duration turn, Consum
 
     /** The part of the nodes' processor time below which compilers no longer distort it. */
     private static final double QUIET_COMPILERS = 0.03;
+
+    /** Long enough for hundreds of megabytes, of which each thread's figure may miss one. */
+    private static final Duration COUNTED_TURN = Duration.ofSeconds(2);
 
     private record Side(Row row, SuiteTargets build, SuiteTargets idle, List<Sample> kept) {}
 
@@ -50,12 +55,32 @@ record VersusTurns(SuiteTargets ours, SuiteTargets theirs, Duration turn, Consum
 
     VersusResult measure(VersusResult cases, int rounds, Margin margin) throws InterruptedException {
         VersusResult result = cases.emptyCopy();
+        // Apart from the timed turns, which jcmd would disturb. A fixed rate allocates too little for its units.
+        for (Row row : result.rows()) {
+            if (row.rate() == 0 && row.what().subject() == SuiteCase.Subject.THREE_PIPELINE) {
+                progress.accept("counting allocations: " + row.name());
+                result.allocations()
+                        .put(row.what(), new VersusAllocation(count(ours, row.what()), count(theirs, row.what())));
+            }
+        }
         new Turns(0, rounds, progress, margin.extension(result::widestMargin))
                 .takeInGroups(
                         sides(result),
                         (side, round) -> take(side, side.row.rate(), turn, round),
                         (side, sample) -> side.kept.add(sample));
         return result;
+    }
+
+    private static VersusAllocation.Count count(SuiteTargets build, SuiteCase what) throws InterruptedException {
+        ServerProcesses nodes = build.processes(what.subject());
+        Optional<AllocatedBytes> before = AllocatedBytes.of(nodes);
+        if (before.isEmpty()) {
+            return VersusAllocation.Count.NOTHING;
+        }
+        long operations = build.run(what, COUNTED_TURN);
+        return AllocatedBytes.of(nodes)
+                .map(after -> new VersusAllocation.Count(after.since(before.get()), operations))
+                .orElse(VersusAllocation.Count.NOTHING);
     }
 
     private List<List<Side>> sides(VersusResult result) {

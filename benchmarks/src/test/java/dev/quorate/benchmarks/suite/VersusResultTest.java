@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.report.Latencies;
+import dev.quorate.benchmarks.suite.VersusAllocation.Count;
 import dev.quorate.benchmarks.suite.VersusResult.Row;
 import dev.quorate.benchmarks.suite.VersusResult.Sample;
 import java.util.List;
@@ -65,6 +66,43 @@ class VersusResultTest {
     void atTheMaximumTheReportHasTheThroughput() {
         assertThat(result(0).text())
                 .contains("95/5|2,500|2.000 +- 2.773|0.500 +- 0.000|", "|all| |2.000 +- 2.773|0.500 +- 0.000|");
+    }
+
+    @Test
+    void allocationsAreTheBytesOfAllStartsByTheirOperations() {
+        VersusResult result = result(0).emptyCopy();
+        result.add(counted(new Count(3_000_000, 1000), new Count(10_000_000, 1000)));
+        result.add(counted(new Count(13_000_000, 3000), new Count(10_000_000, 1000)));
+        JsonObject json = new JsonObject();
+
+        result.addTo(json);
+
+        assertThat(result.text())
+                .contains("95/5, 100 B, 64 in flight|4,000|10,000|0.400|")
+                .doesNotContain("jcmd");
+        assertThat(json.getAsJsonArray("cases")
+                        .get(0)
+                        .getAsJsonObject()
+                        .get("allocationRatio")
+                        .getAsDouble())
+                .isCloseTo(0.4, within(1e-9));
+    }
+
+    @Test
+    void allocationsThatCouldNotBeReadAreInNoRatio() {
+        VersusResult result = counted(Count.NOTHING, new Count(10_000_000, 1000));
+        JsonObject json = new JsonObject();
+
+        result.addTo(json);
+
+        assertThat(result.text()).contains("64 in flight|-|-|-|", "jcmd could not read the nodes");
+        assertThat(json.toString()).doesNotContain("allocationRatio");
+    }
+
+    private static VersusResult counted(Count ours, Count theirs) {
+        VersusResult result = result(0);
+        result.allocations().put(result.rows().get(0).what(), new VersusAllocation(ours, theirs));
+        return result;
     }
 
     @Test
