@@ -16,7 +16,7 @@ public final class ProtoValues {
 
     /** Shares the array: both sides are immutable. */
     public static ByteString wrap(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
+        return UnsafeByteOperations.unsafeWrap(bytes.backingArray(), bytes.offset(), bytes.length());
     }
 
     public static Bytes copyOf(ByteString bytes) {

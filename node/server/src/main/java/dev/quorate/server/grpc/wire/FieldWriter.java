@@ -92,7 +92,7 @@ public final class FieldWriter {
     public void optionalBytes(int field, @Nullable Bytes value) {
         if (value != null) {
             delimited(field, value.length());
-            raw(value.unsafeArray());
+            raw(value.backingArray(), value.offset(), value.length());
         }
     }
 
@@ -118,7 +118,7 @@ public final class FieldWriter {
             digits++;
         }
         delimited(field, prefix.length + digits);
-        raw(prefix);
+        raw(prefix, 0, prefix.length);
         if (target == null) {
             counted += digits;
         } else {
@@ -230,13 +230,13 @@ public final class FieldWriter {
         }
     }
 
-    private void raw(byte[] bytes) {
+    private void raw(byte[] bytes, int offset, int length) {
         if (target == null) {
-            counted += bytes.length;
+            counted += length;
             return;
         }
         try {
-            target.writeRawBytes(bytes);
+            target.writeRawBytes(bytes, offset, length);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
