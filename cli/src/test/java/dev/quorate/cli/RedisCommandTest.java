@@ -33,7 +33,7 @@ final class RedisCommandTest {
         "--listen-certificate-key gateway.pem, 2, needs --listen-certificate",
         "--deadline 31s, 2, 100ms to 30s",
         "--bucket web, 2, named twice",
-        "--ca ca.pem, 2, contains the authority's key"
+        "--ca ca.pem, 2, contains the CA's key"
     })
     void aMistakeEndsTheStart(String options, int exitCode, String message) throws IOException {
         Authority authority = Authority.create(Instant.now());

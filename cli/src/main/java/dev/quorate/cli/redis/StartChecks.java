@@ -67,7 +67,7 @@ final class StartChecks {
         try {
             if (!Pem.read(file).keys().isEmpty()) {
                 throw CommandFailure.usage(
-                        file + " contains the authority's key, which the gateway must not have; it was not started",
+                        file + " contains the CA's key, which the gateway must not have; it was not started",
                         "run 'kvctl cert show --out ca.crt' and name that file with --ca; give the gateway a user of its own"
                                 + " with 'kvctl user add NAME --write BUCKET' and --token-file");
             }

@@ -133,7 +133,7 @@ final class RedisGatewayIT {
     }
 
     private void wrongBucketsAndKeysAreRefusedAtTheStart() {
-        assertThat(cluster.kvctl("redis", "--bucket", "web").err()).contains("contains the authority's key");
+        assertThat(cluster.kvctl("redis", "--bucket", "web").err()).contains("contains the CA's key");
         String user = " --listen 127.0.0.1:0 --token-file " + folder.resolve("token") + " --ca "
                 + cluster.operator().publicAuthority();
         Ended siblings = cluster.kvctl(("redis --bucket default" + user).split(" "));

@@ -114,7 +114,7 @@ class FoundingIT {
         Path hidden = Files.move(Path.of(ca), folder.resolve("hidden.pem"));
         assertThat(kvctl(first, "cluster init").err())
                 .as("on loopback without the key, as behind a sidecar")
-                .contains("Founding a cluster needs the certificate");
+                .contains("Bootstrapping a cluster needs the certificate");
         Files.move(hidden, Path.of(ca));
 
         FutureTask<Ended> other =

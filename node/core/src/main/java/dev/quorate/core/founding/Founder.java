@@ -153,7 +153,7 @@ public final class Founder {
             }
         });
         return problems.isEmpty()
-                ? new FoundingOutcome.NotFounded("other attempts to found the cluster keep interrupting this one")
+                ? new FoundingOutcome.NotFounded("other attempts to bootstrap the cluster keep interrupting this one")
                 : new FoundingOutcome.SeedsFailed(problems);
     }
 

@@ -49,7 +49,7 @@ public record SkippedBucket(String name, String reason, String cure) {
         }
         if (catalog == null || !canBeLocal) {
             String difference = theirs.bucketDigests().containsKey(own.id())
-                    ? " has another name, separator, dictionary or longest life for bucket id "
+                    ? " has another name, separator, dictionary or maximum TTL for bucket id "
                     : " has no bucket with id ";
             return new SkippedBucket(name, link + difference + own.id(), "");
         }
@@ -77,7 +77,7 @@ public record SkippedBucket(String name, String reason, String cure) {
                 "it has another "
                         + (namesake.longestLifeSeconds() == own.longestLifeSeconds()
                                 ? "dictionary or separator"
-                                : "longest life")
+                                : "maximum TTL")
                         + " in " + link);
     }
 

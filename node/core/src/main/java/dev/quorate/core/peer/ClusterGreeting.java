@@ -24,7 +24,7 @@ public record ClusterGreeting(
         int level,
         boolean holdsRecords,
         @Nullable ClusterCatalog catalog) {
-    private static final String FOUND_ANEW = "; found one of them anew with 'kvctl cluster init --like'";
+    private static final String FOUND_ANEW = "; bootstrap one of them anew with 'kvctl cluster init --like'";
 
     /** Without a catalog. */
     public ClusterGreeting(

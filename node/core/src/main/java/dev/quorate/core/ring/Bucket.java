@@ -142,13 +142,13 @@ public record Bucket(
         Check.argument(w >= 1 && w <= n, "bucket '%s': w %d is not 1 to n %d", name, w, n);
         Check.argument(
                 longestLifeSeconds >= 0 && longestLifeSeconds <= MAX_LIFE_SECONDS,
-                "bucket '%s': a longest life of %d s is not within 3650 days",
+                "bucket '%s': a maximum TTL of %d s is not within 3650 days",
                 name,
                 longestLifeSeconds);
         int limit = longestLifeSeconds == 0 ? MAX_LIFE_SECONDS : longestLifeSeconds;
         Check.argument(
                 expireAfterSeconds >= 0 && expireAfterSeconds <= limit,
-                "bucket '%s': an expiry after %d s is not within the longest life, %d s",
+                "bucket '%s': an expiry after %d s is not within the maximum TTL, %d s",
                 name,
                 expireAfterSeconds,
                 limit);
@@ -192,7 +192,7 @@ public record Bucket(
                     n);
             Check.argument(
                     longestLifeSeconds == 0,
-                    "bucket '%s': the type linearizable has no longest life; give it a default expiry, or use the type latest",
+                    "bucket '%s': the type linearizable has no maximum TTL; give it a default expiry, or use the type latest",
                     name);
         }
     }

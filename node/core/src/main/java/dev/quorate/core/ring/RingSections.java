@@ -329,7 +329,7 @@ final class RingSections {
             for (int left = in.count(ClusterLink.MAX_ADDRESSES, "addresses"); left > 0; left--) {
                 addresses.add(in.text(MAX_TEXT, "address"));
             }
-            links.add(new ClusterLink(name, clusterId, number, addresses, in.sized("bytes of an authority")));
+            links.add(new ClusterLink(name, clusterId, number, addresses, in.sized("bytes of a CA")));
         }
         return links;
     }

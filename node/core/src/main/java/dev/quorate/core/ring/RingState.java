@@ -87,7 +87,7 @@ public final class RingState {
                         || (security == Security.PLAINTEXT_ALLOWED
                                 && linksEver.stream()
                                         .allMatch(link -> link.authority().isEmpty())),
-                "a ring of level %d requires TLS, or has the authority of a link",
+                "a ring of level %d requires TLS, or has the CA of a link",
                 level);
         this.scaling = edit.scaling;
         Check.argument(

@@ -129,7 +129,7 @@ public final class OrderTable {
 
     private static CompletionStage<Listing> beingRestored(KeyHash group) {
         return CompletableFuture.failedFuture(
-                new IllegalStateException("the entries of the group " + group + " are being restored"));
+                new IllegalStateException("the entries of the partition " + group + " are being restored"));
     }
 
     /** Whether the key of a record has a sound entry, or needs none. */

@@ -117,7 +117,7 @@ final class BucketChanges {
                             && changed.type() == present.type()
                             && changed.separator().equals(present.separator())
                             && changed.longestLifeSeconds() == present.longestLifeSeconds(),
-                    "id, n, type, separator and longest life of a bucket never change");
+                    "id, n, type, separator and maximum TTL of a bucket never change");
             ChangeFeed feed = present.feed()
                     .withRetention(changed.feed().retentionSeconds(), ring.version(), nowSeconds.getAsInt());
             return to(ring, catalog, catalog.with(changed.withFeed(feed)));

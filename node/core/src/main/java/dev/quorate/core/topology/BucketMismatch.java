@@ -21,7 +21,7 @@ final class BucketMismatch {
         List<String> found = new ArrayList<>();
         compare(found, "type", present.type().text(), asked.type().text());
         compare(found, "separator", separator(present), separator(asked));
-        compare(found, "longest life", longestLife(present), longestLife(asked));
+        compare(found, "maximum TTL", longestLife(present), longestLife(asked));
         compare(found, "id", present.id(), asked.id());
         if (!present.dictionary().equals(asked.dictionary())) {
             found.add(

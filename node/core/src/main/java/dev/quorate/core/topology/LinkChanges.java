@@ -51,7 +51,7 @@ final class LinkChanges {
                     + "; run 'kvctl cluster upgrade'";
         }
         if (!link.authority().isEmpty() && !ring.allows(Feature.SECURITY)) {
-            return "the authority of a link needs level " + Feature.SECURITY.level() + ", and this cluster has level "
+            return "the CA of a link needs level " + Feature.SECURITY.level() + ", and this cluster has level "
                     + ring.level() + "; run 'kvctl cluster upgrade'";
         }
         List<ClusterLink> others = ring.links().stream()
@@ -64,7 +64,7 @@ final class LinkChanges {
             }
             if (other.number() == link.number()) {
                 return "the cluster of link " + other.name() + " has the same cluster.number, " + link.number()
-                        + "; found the new cluster with another one";
+                        + "; bootstrap the new cluster with another one";
             }
         }
         return others.size() < ClusterLink.MAX_LINKS

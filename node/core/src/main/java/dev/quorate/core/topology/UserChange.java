@@ -260,7 +260,7 @@ public final class UserChange {
             return refused(String.valueOf(invalid.getMessage()));
         }
         if (!adminCertificates && ring.users().admitsAnAdmin() && !users.admitsAnAdmin()) {
-            return refused("no admin with a token would be left, and this node has no authority that issues admin"
+            return refused("no admin with a token would be left, and this node has no CA that issues admin"
                     + " certificates; first run 'kvctl user add NAME --admin'");
         }
         Security security = requiresTls ? Security.TLS : ring.security();

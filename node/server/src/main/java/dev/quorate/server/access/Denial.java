@@ -25,8 +25,8 @@ public record Denial(String user, String words, Map<String, String> details) {
             unknown("The name in the client certificate (CN) is no user of this cluster. Nothing was done: add it"
                     + " with 'kvctl user add NAME --no-token'.");
 
-    static final Denial FOREIGN_CERTIFICATE = unknown(
-            "The name in the client certificate (CN) is no user of this cluster, or is an admin. Its authority has no"
+    static final Denial FOREIGN_CERTIFICATE =
+            unknown("The name in the client certificate (CN) is no user of this cluster, or is an admin. Its CA has no"
                     + " key in ca.pem, so it cannot name an admin. Nothing was done: add the user with"
                     + " 'kvctl user add NAME --no-token', or send the admin's token.");
 
@@ -41,7 +41,7 @@ public record Denial(String user, String words, Map<String, String> details) {
     static Denial noFounder(Map<String, String> files) {
         return new Denial(
                 "",
-                "Founding a cluster needs the certificate of an admin or a node. Nothing was done: run kvctl as a user who can read the node's key, or give it --ca ca.pem.",
+                "Bootstrapping a cluster needs the certificate of an admin or a node. Nothing was done: run kvctl as a user who can read the node's key, or give it --ca ca.pem.",
                 files);
     }
 

@@ -106,7 +106,7 @@ public final class StatusMapping {
     /** The answer of a node without a ring to all that needs one. */
     public static Status notFounded() {
         String words =
-                "This node belongs to no cluster yet. Nothing was done: found one with 'kvctl cluster init', or see in the node's log why no seed admits it.";
+                "This node belongs to no cluster yet. Nothing was done: bootstrap one with 'kvctl cluster init', or see in the node's log why no seed admits it.";
         return status(unavailable(1000, words), "NODE_STARTING", Map.of("cause", NO_CLUSTER));
     }
 

@@ -9,7 +9,7 @@ public final class DamageAdvice {
     public static final String START_EMPTY =
             "move the data directory (storage.dir) aside and start the node with an empty one, not with an older copy."
                     + " The node then fetches its data from the other replicas. Data without another replica must come"
-                    + " from a backup: if this is the only node, found a new cluster and restore the backup into it."
+                    + " from a backup: if this is the only node, bootstrap a new cluster and restore the backup into it."
                     + " See \"Damaged files\" in docs/operate/disks.md";
 
     /** Follows "Next: " or "Otherwise ", where only runs or the commit log are damaged. */

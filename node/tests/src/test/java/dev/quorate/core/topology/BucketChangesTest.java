@@ -182,7 +182,7 @@ class BucketChangesTest {
         assertUnchangeable(present.withId(8), "its id is 7, not 8");
         assertUnchangeable(present.withDictionary(Bytes.utf8("words")), "it has no dictionary");
         assertUnchangeable(present.withQuorums(1, 1, 1), "its n is 2, not 1, and can only be raised");
-        assertUnchangeable(shortLived, "its separator is '/', not none; its longest life is none, not 60 s");
+        assertUnchangeable(shortLived, "its separator is '/', not none; its maximum TTL is none, not 60 s");
     }
 
     private void assertUnchangeable(Bucket asked, String differences) {

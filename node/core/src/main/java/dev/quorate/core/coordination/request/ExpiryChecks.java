@@ -70,7 +70,7 @@ final class ExpiryChecks {
         if (longest != 0 && asked > longest) {
             throw ClientGate.invalid(
                     "expire_after",
-                    asked + " s is more than the longest life in bucket " + bucket.name() + ", " + longest + " s");
+                    asked + " s is more than the maximum TTL in bucket " + bucket.name() + ", " + longest + " s");
         }
         int seconds = asked != 0 ? asked : bucket.expireAfterSeconds() != 0 ? bucket.expireAfterSeconds() : longest;
         return seconds == 0
@@ -98,7 +98,7 @@ final class ExpiryChecks {
                 && seconds > local.lifetimes().expiryAfter(longest)) {
             throw ClientGate.invalid(
                     "expire_time",
-                    Instant.ofEpochMilli(millis) + " is more than " + longest + " s ahead, which is the longest life in"
+                    Instant.ofEpochMilli(millis) + " is more than " + longest + " s ahead, which is the maximum TTL in"
                             + " bucket " + bucket.name() + ". Nothing was written");
         }
         // A coordinator of a release without fixed expiries goes by the life that comes closest.

@@ -93,10 +93,9 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                     .orElse(Bytes.EMPTY);
         }
         Check.argument(
-                transport.hasTls(),
-                "its authority is of no use, since " + port.self() + " has no TLS: set tls.ca first");
-        Pem pem = Pem.parse("its authority", request.getAuthorityBytes().toByteArray());
-        Check.argument(!pem.certificates().isEmpty(), "its authority holds no certificate");
+                transport.hasTls(), "its CA is of no use, since " + port.self() + " has no TLS: set tls.ca first");
+        Pem pem = Pem.parse("its CA", request.getAuthorityBytes().toByteArray());
+        Check.argument(!pem.certificates().isEmpty(), "its CA holds no certificate");
         return Bytes.owning(Pem.text(pem.certificates()).getBytes(StandardCharsets.US_ASCII));
     }
 

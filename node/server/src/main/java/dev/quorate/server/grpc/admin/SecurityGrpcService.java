@@ -142,7 +142,7 @@ public final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServi
         for (ClusterLink link : ring.links()) {
             if (!links.encrypted(link.number())) {
                 obstacles.add("link " + link.name() + " is not connected through TLS: give that cluster TLS, and if"
-                        + " its authority is another one, add the link on both sides with --link-ca");
+                        + " its CA is another one, add the link on both sides with --link-ca");
             }
         }
         return obstacles;

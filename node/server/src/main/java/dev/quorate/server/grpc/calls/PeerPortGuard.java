@@ -68,7 +68,7 @@ public final class PeerPortGuard implements ServerInterceptor {
 
     public static com.google.rpc.Status notANode() {
         return StatusMapping.joinRefused(
-                "The peer port serves only nodes, which show a node certificate of this cluster's authority:"
+                "The peer port serves only nodes, which show a node certificate of this cluster's CA:"
                         + " compare tls.ca and tls.nodes. Clients use the client port, 7400 by default.");
     }
 }

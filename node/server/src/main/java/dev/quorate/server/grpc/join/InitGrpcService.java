@@ -55,7 +55,7 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
         }
         Optional<String> problem = attempts < MOST_ATTEMPTS
                 ? Tuning.roomProblem(settings.storage(), charter.replication())
-                : Optional.of(attempts + " attempts to found the cluster are under way");
+                : Optional.of(attempts + " attempts to bootstrap the cluster are under way");
         if (problem.isPresent()) {
             Answers.fail(observer, StatusMapping.foundingRefused(problem.get()));
             return;
@@ -74,14 +74,14 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
             FoundingOutcome outcome, NewCharter charter, StreamObserver<InitClusterResponse> observer) {
         if (outcome instanceof FoundingOutcome.Enacted enacted) {
             String id = charter.clusterId(enacted.charter());
-            LOG.info("founded cluster {}", id);
+            LOG.info("bootstrapped cluster {}", id);
             if (charter.isOwn(enacted.charter())) {
                 Answers.send(observer, charter.response(enacted.charter()));
             } else {
                 Answers.fail(
                         observer,
                         StatusMapping.alreadyFounded(
-                                "An earlier 'cluster init' had begun to found cluster " + id
+                                "An earlier 'cluster init' had begun to bootstrap cluster " + id
                                         + ". It is complete now, with the options of that one.",
                                 false));
             }
