@@ -16,8 +16,12 @@ public final class Watched {
 
     public static <T extends @Nullable Object> void whenComplete(
             CompletionStage<T> stage, EventLoop loop, BiConsumer<@Nullable T, @Nullable Throwable> reaction) {
-        // Most reads of storage are complete at once, and need no dependent stage.
-        if (stage instanceof CompletableFuture<T> future && future.isDone() && !future.isCompletedExceptionally()) {
+        // Most reads of storage are complete at once, and need no dependent stage. A subclass may refuse the question,
+        // as that of failedStage does.
+        if (stage instanceof CompletableFuture<T> future
+                && future.getClass() == CompletableFuture.class
+                && future.isDone()
+                && !future.isCompletedExceptionally()) {
             react(loop, reaction, future.getNow(null), null);
         } else {
             stage.whenComplete((value, failure) -> react(loop, reaction, value, failure));
