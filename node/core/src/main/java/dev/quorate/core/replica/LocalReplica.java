@@ -98,6 +98,7 @@ public final class LocalReplica {
         this.records = new ReplicaTable(
                 node.storage(),
                 node.loop(),
+                node.time()::renew,
                 codec,
                 tree,
                 rebuild,

@@ -112,6 +112,11 @@ public final class ClusterClock implements Clock {
         readings.hold();
     }
 
+    /** Call after a step that may have taken long, such as a read from disk. Otherwise its time would count as that of the peers who are asked next. */
+    public void renew() {
+        readings.renew();
+    }
+
     public void release() {
         readings.release();
     }

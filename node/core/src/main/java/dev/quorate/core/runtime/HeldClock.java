@@ -18,12 +18,17 @@ final class HeldClock implements Clock {
 
     /** Also if it is held already, the next readings are new ones. */
     void hold() {
-        release();
         held = true;
+        renew();
     }
 
     void release() {
         held = false;
+        renew();
+    }
+
+    /** The next readings are new ones. A clock that is held keeps them again. */
+    void renew() {
         hasNanos = false;
         hasWallMillis = false;
     }

@@ -45,6 +45,7 @@ public final class ReplicaTable {
     private final Storage storage;
     private final EventLoop loop;
     private final JointCommit joint;
+    private final Runnable afterRead;
     private final HintTable hints;
     private final DueTable due;
     private final OrderTable order;
@@ -66,9 +67,11 @@ public final class ReplicaTable {
     private @Nullable Journal journal;
     private SoleCopies soleCopies = SoleCopies.NONE;
 
+    /** @param afterRead called when storage has read a record, which may have held the loop up */
     public ReplicaTable(
             Storage storage,
             EventLoop loop,
+            Runnable afterRead,
             RecordCodec codec,
             MerkleTree tree,
             LeafRebuild rebuild,
@@ -79,6 +82,7 @@ public final class ReplicaTable {
         this.order = new OrderTable(storage, orderKeys, metrics);
         this.storage = storage;
         this.loop = loop;
+        this.afterRead = afterRead;
         this.joint = new JointCommit(storage, loop);
         this.codec = codec;
         this.tree = tree;
@@ -381,6 +385,7 @@ public final class ReplicaTable {
             joint.reveal(hash);
             damagesBefore = damages.count();
             CompletionStage<@Nullable Bytes> stage = storage.get(Table.DATA, hash.toBytes());
+            afterRead.run();
             Watched.whenComplete(stage, loop, this);
         }
 

@@ -349,6 +349,7 @@ public final class NodeProcess implements AutoCloseable {
                                 self.toString(),
                                 version(),
                                 core,
+                                context.clock(),
                                 monitoring.metrics(),
                                 storage,
                                 monitoring.metricsText()::page,

@@ -35,6 +35,14 @@ class HeldClockTest {
     }
 
     @Test
+    void staysHeldWhenItsReadingsAreRenewed() {
+        clock.hold();
+        assertThat(readTwice()).containsExactly(1L, 2L, 1L, 2L);
+        clock.renew();
+        assertThat(readTwice()).containsExactly(3L, 4L, 3L, 4L);
+    }
+
+    @Test
     void aRequestNeverGetsTheReadingOfAnEarlierOne() {
         clock.hold();
         assertThat(readTwice()).containsExactly(1L, 2L, 1L, 2L);

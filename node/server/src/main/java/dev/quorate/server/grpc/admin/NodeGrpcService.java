@@ -66,6 +66,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             String node,
             String version,
             NodeCore core,
+            Clock clock,
             NodeMetrics metrics,
             LmdbStorage storage,
             Supplier<CompletionStage<String>> metricsText,
@@ -76,7 +77,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
         this.version = version;
         this.core = core;
         this.metrics = metrics;
-        this.clock = core.shard().replica().node().clock();
+        this.clock = clock;
         this.startedNanos = clock.nanos();
         this.storage = storage;
         this.metricsText = metricsText;
