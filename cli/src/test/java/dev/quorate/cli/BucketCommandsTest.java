@@ -64,10 +64,10 @@ class BucketCommandsTest {
                                         + "\"longestLifeSeconds\":2592000,\"compressed\":false,\"type\":\"siblings\"}\n",
                                 "warning: s has N=2, and survives fewer failures than the cluster's 3 replicas allow. To raise it: kvctl bucket set s --n 3\n"));
         assertThat(kvctl("bucket ls").out()).isEqualTo("""
-                NAME     ID  N  R  W  READS   WRITES  BLIND WRITES    READ REPAIR  TTL  LONGEST LIFE  TYPE
-                carts    2   3  2  2  strict  sloppy  overwrite-seen  async        -    -             siblings
-                default  1   3  2  2  strict  sloppy  overwrite-seen  async        -    -             siblings
-                s        9   2  1  2  sloppy  strict  overwrite-seen  blocking     90m  30d           siblings
+                NAME     ID  N  R  W  READS   WRITES  BLIND WRITES    READ REPAIR  TTL  MAXIMUM TTL  TYPE
+                carts    2   3  2  2  strict  sloppy  overwrite-seen  async        -    -            siblings
+                default  1   3  2  2  strict  sloppy  overwrite-seen  async        -    -            siblings
+                s        9   2  1  2  sloppy  strict  overwrite-seen  blocking     90m  30d          siblings
                 """);
         assertThat(kvctl("bucket ls -o json").out()).startsWith("{\"buckets\":[{\"name\":\"carts\",");
     }
