@@ -50,7 +50,7 @@ public record LeafDelta(int leaf, long xor, int count) {
         return valueOf(xor, count);
     }
 
-    private static Bytes valueOf(long xor, int count) {
+    public static Bytes valueOf(long xor, int count) {
         byte[] value = new byte[VALUE_LENGTH];
         BigEndian.putLong(value, 0, xor);
         BigEndian.putInt(value, Long.BYTES, count);

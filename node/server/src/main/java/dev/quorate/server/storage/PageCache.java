@@ -36,8 +36,8 @@ public final class PageCache {
                         : 2 * Runtime.getRuntime().maxMemory();
         try {
             if (Files.isReadable(LINUX_MEMORY) && Files.isReadable(LINUX_PROCESS)) {
-                long available = bytesAt("MemAvailable:", Files.readAllLines(LINUX_MEMORY));
-                long own = bytesAt("RssAnon:", Files.readAllLines(LINUX_PROCESS));
+                long available = bytesAt("MemAvailable:", linesOf(LINUX_MEMORY));
+                long own = bytesAt("RssAnon:", linesOf(LINUX_PROCESS));
                 if (available >= 0 && own >= 0) {
                     return Math.max(0, Math.min(available, total - own));
                 }
@@ -49,6 +49,11 @@ public final class PageCache {
                     failure.toString());
         }
         return total / 2;
+    }
+
+    /** A reader's buffers would be much larger than these files, which are read every second. */
+    private static List<String> linesOf(Path file) throws IOException {
+        return Files.readString(file).lines().toList();
     }
 
     /** Negative if the lines do not say. */

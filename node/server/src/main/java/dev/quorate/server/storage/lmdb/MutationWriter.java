@@ -21,17 +21,18 @@ final class MutationWriter {
         key.flip();
         Bytes bytes = change.value();
         boolean summed = main.sums.covers(change.table());
-        ByteBuffer present = summed || change.table().combining() ? database.get(txn, key) : null;
+        ByteBuffer stored = summed || change.table().combining() ? database.get(txn, key) : null;
+        Bytes present = stored == null ? null : Bytes.copyOf(stored);
         if (present != null && change.table() == Table.ORDER) {
             // A damaged key may equal this one, and would vanish without a trace.
-            DamagedOrderException.requireSound(new Entry(change.key(), Bytes.copyOf(present.duplicate())));
+            DamagedOrderException.requireSound(new Entry(change.key(), present));
         }
         long formerShare = summed && present != null ? TableSums.of(change.key(), present) : 0;
         if (bytes != null && change.table().combining()) {
-            bytes = LeafDelta.combine(present == null ? null : Bytes.copyOf(present), bytes);
+            bytes = LeafDelta.combine(present, bytes);
         }
         if (summed) {
-            long share = bytes == null ? 0 : TableSums.of(change.key(), ByteBuffer.wrap(bytes.unsafeArray()));
+            long share = bytes == null ? 0 : TableSums.of(change.key(), bytes);
             main.sums.add(change.table(), share - formerShare);
         }
         if (bytes == null) {

@@ -92,6 +92,14 @@ public final class TableSums {
         return crc.getValue();
     }
 
+    /** The same for a value on the heap. */
+    static long of(Bytes key, Bytes value) {
+        CRC32C crc = new CRC32C();
+        key.addTo(crc);
+        value.addTo(crc);
+        return crc.getValue();
+    }
+
     public static Map<Table, Long> ofEmptyTables() {
         Map<Table, Long> sums = new EnumMap<>(Table.class);
         for (Table table : Table.values()) {

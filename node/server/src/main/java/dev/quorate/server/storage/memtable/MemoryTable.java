@@ -117,10 +117,9 @@ public final class MemoryTable {
         if (table.combining()) {
             List<TableMutation> deltas = new ArrayList<>();
             leaves.visit(0, LeafSums.LEAVES, (leaf, xor, count) -> {
-                LeafDelta delta = new LeafDelta(leaf, xor, count);
-                Bytes key = delta.key();
+                Bytes key = LeafDelta.keyOf(leaf);
                 if (range.contains(key)) {
-                    deltas.add(new TableMutation(table, key, delta.value()));
+                    deltas.add(new TableMutation(table, key, LeafDelta.valueOf(xor, count)));
                 }
             });
             return deltas.iterator();

@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.runs;
 
+import dev.quorate.core.model.BigEndian;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.Storage.Entry;
@@ -90,12 +91,13 @@ public final class RunReader {
         if (wanted.length() != KeyHash.LENGTH) {
             return null;
         }
-        KeyHash hash = KeyHash.fromBytes(wanted);
+        long high = BigEndian.longAt(wanted.backingArray(), wanted.offset());
+        long low = BigEndian.longAt(wanted.backingArray(), wanted.offset() + Long.BYTES);
         counts.lookups.increment();
         RunRange root = enter();
         try {
-            Bytes stored = newest(root, hash.high(), hash.low(), counts);
-            return stored == null ? null : resolved(root, hash.high(), hash.low(), stored, false);
+            Bytes stored = newest(root, high, low, counts);
+            return stored == null ? null : resolved(root, high, low, stored, false);
         } finally {
             exit();
         }
