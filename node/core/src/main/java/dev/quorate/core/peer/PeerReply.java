@@ -57,6 +57,17 @@ public sealed interface PeerReply {
     record Replicated(Contest contest) implements PeerReply {
         /** For writes that the owners do not judge. */
         public static final Replicated INSTANCE = new Replicated(Contest.UNKNOWN);
+
+        private static final Replicated ALONE = new Replicated(Contest.ALONE);
+
+        /** Allocates nothing for the usual answers. */
+        public static Replicated of(Contest contest) {
+            return switch (contest) {
+                case UNKNOWN -> INSTANCE;
+                case ALONE -> ALONE;
+                case CONTESTED -> new Replicated(contest);
+            };
+        }
     }
 
     /** To {@link PeerRequest.ScanPage}: ascending by hash, and complete up to {@code coveredTo}. */

@@ -337,7 +337,7 @@ public final class ReplicaSide {
             if (failure == null) {
                 answer.accept(
                         request.conditional()
-                                ? new PeerReply.Replicated(local.contest(
+                                ? PeerReply.Replicated.of(local.contest(
                                         request.key(),
                                         hash,
                                         merged,

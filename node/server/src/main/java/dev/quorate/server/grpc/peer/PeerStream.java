@@ -347,7 +347,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         }
         // Most reads are answered by now, and need no timer.
         if (!pending.over) {
-            pending.expiry = service.wheel.after(timeout, pending::expire);
+            pending.expiry = service.wheel.after(timeout, pending);
         }
     }
 
@@ -463,8 +463,8 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         service.ended(peer, peerLoop, this);
     }
 
-    /** One operation under way. */
-    private final class OpenRequest implements Consumer<PeerReply> {
+    /** One operation under way, which is also the task of its timeout. */
+    private final class OpenRequest implements Consumer<PeerReply>, Runnable {
         private final long id;
         private final @Nullable Key key;
         private final int size;
@@ -515,6 +515,11 @@ final class PeerStream implements StreamObserver<RequestBatch> {
                         why,
                         hash);
             }
+        }
+
+        @Override
+        public void run() {
+            expire();
         }
 
         /** The peer no longer waits. */

@@ -46,6 +46,6 @@ final class ReplicatedFields implements PeerFields<PeerReply> {
 
     @Override
     public PeerReply decoded() {
-        return new PeerReply.Replicated(PeerCodec.contest(alone, beside));
+        return PeerReply.Replicated.of(PeerCodec.contest(alone, beside));
     }
 }
