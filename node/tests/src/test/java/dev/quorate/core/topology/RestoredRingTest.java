@@ -186,6 +186,18 @@ class RestoredRingTest {
     }
 
     @Test
+    void staysAboveABucketThatTheOriginalCreatesAfterItHasDroppedHundreds() {
+        RingState taken = with(RING, linearizable(1, 0));
+        BucketCatalog later = taken.buckets();
+        for (int id = 2; id <= 500; id++) {
+            later = later.with(bucket(id)).without(id);
+        }
+
+        assertThat(restored(taken).buckets().named("b1").firstVersion())
+                .isGreaterThanOrEqualTo(VersionRanges.nextFirstVersion(later) + VersionRanges.STEP);
+    }
+
+    @Test
     void levelSevenRaisesItsBucketsAndRemembersNoDroppedOne() {
         RingState restored = restored(with(ring(7), linearizable(1, 0)));
 
