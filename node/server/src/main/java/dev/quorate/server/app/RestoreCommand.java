@@ -10,6 +10,7 @@ import dev.quorate.server.grpc.admin.RestoreFiles;
 import dev.quorate.server.grpc.admin.RestoreFiles.ListedPart;
 import dev.quorate.server.grpc.admin.RestoreFiles.PlannedCluster;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.snapshot.PartCheck;
 import dev.quorate.server.storage.snapshot.PartFolder;
 import dev.quorate.server.storage.snapshot.PartRestore;
@@ -92,6 +93,10 @@ final class RestoreCommand extends CommandBase {
             return EXIT_OK;
         }
         PartRestore.requireEmpty(directory);
+        if (Files.exists(directory)) {
+            // The verification may take an hour, so it comes after all that can be refused at once.
+            DataDirectory.requireAccess(directory);
+        }
         if (part != null) {
             verify(part);
         }
@@ -185,7 +190,8 @@ final class RestoreCommand extends CommandBase {
 
     private void verify(ListedPart part) throws IOException {
         Path folder = folderOf(part);
-        String ofTables = PartCheck.ofTables(folder, part.files().tables());
+        ByteProgress progress = new ByteProgress("verified", part.files().bytes(), stderr());
+        String ofTables = PartCheck.ofTables(folder, part.files().tables(), progress);
         if (ofTables != null) {
             throw new IOException(
                     ofTables + ". Nothing was written. Next: copy it again, or write a new plan without the part of "
@@ -196,8 +202,7 @@ final class RestoreCommand extends CommandBase {
         }
         List<String> findings = PartCheck.ofRuns(
                 folder,
-                part.files().runs(),
-                new ByteProgress("verified", part.files().bytes(), stderr()));
+part.files().runs(), progress);
         if (!findings.isEmpty()) {
             int more = findings.size() - MOST_FINDINGS;
             throw new IOException(findings.stream().limit(MOST_FINDINGS).collect(Collectors.joining(";\n  "))

@@ -16,11 +16,11 @@ public final class PartCheck {
     private PartCheck() {}
 
     /** What is wrong with the copy of the tables, without which the part is of no use; null if it is sound. */
-    public static @Nullable String ofTables(Path folder, PartFiles.CopiedTables tables) {
+    public static @Nullable String ofTables(Path folder, PartFiles.CopiedTables tables, LongConsumer checked) {
         Path file = folder.resolve(tables.path());
         try {
             String problem = ofSize(file, tables.bytes());
-            return problem != null || PartFiles.crc32c(file) == tables.crc32c()
+            return problem != null || PartFiles.crc32c(file, checked) == tables.crc32c()
                     ? problem
                     : file + " is damaged: it does not match its checksum";
         } catch (IOException unreadable) {

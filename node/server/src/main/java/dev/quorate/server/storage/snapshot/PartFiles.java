@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /** The files of one part, with paths relative to its folder. The constructor refuses a path that could lead out of that folder. */
@@ -34,11 +35,12 @@ public record PartFiles(CopiedTables tables, List<LinkedRun> runs) {
         return tables.bytes + runs.stream().mapToLong(LinkedRun::bytes).sum();
     }
 
-    static int crc32c(Path file) throws IOException {
+    static int crc32c(Path file, LongConsumer summed) throws IOException {
         CRC32C crc = new CRC32C();
         ByteBuffer buffer = ByteBuffer.allocate(1 << 18);
         try (FileChannel channel = FileChannel.open(file)) {
             while (channel.read(buffer.clear()) >= 0) {
+                summed.accept(buffer.position());
                 crc.update(buffer.flip());
             }
         }

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -391,8 +392,13 @@ class SnapshotsTest {
     }
 
     private static List<String> findings(Part part) {
-        String ofTables = PartCheck.ofTables(part.folder, part.files.tables());
-        return ofTables == null ? PartCheck.ofRuns(part.folder, part.files.runs(), bytes -> {}) : List.of(ofTables);
+        AtomicLong checked = new AtomicLong();
+        String ofTables = PartCheck.ofTables(part.folder, part.files.tables(), checked::addAndGet);
+        if (ofTables != null) {
+            return List.of(ofTables);
+        }
+        assertThat(checked).as("progress").hasValue(part.files.tables().bytes());
+        return PartCheck.ofRuns(part.folder, part.files.runs(), bytes -> {});
     }
 
     private void restore(Part part, String name) throws IOException {
