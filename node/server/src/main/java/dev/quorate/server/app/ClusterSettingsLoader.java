@@ -102,8 +102,10 @@ final class ClusterSettingsLoader {
             throws IOException, IdentityException, InterruptedException {
         if (known.isEmpty()) {
             NodeSettings.Joining joining = settings.asJoining()
-                    .orElseThrow(() -> new IdentityException("this node, which has a bootstrap file, has set its data aside, and needs an"
-                            + " admission: set joinToken or tls.ca in its configuration, or start it with 'join'"));
+                    .orElseThrow(
+                            () -> new IdentityException(
+                                    "this node, which has a bootstrap file, has set its data aside, and needs an"
+                                            + " admission: set joinToken or tls.ca in its configuration, or start it with 'join'"));
             try {
                 known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security)
                         .join(JOIN_PATIENCE, access::guard));

@@ -200,9 +200,7 @@ final class RestoreCommand extends CommandBase {
         if (salvage) {
             return;
         }
-        List<String> findings = PartCheck.ofRuns(
-                folder,
-part.files().runs(), progress);
+        List<String> findings = PartCheck.ofRuns(folder, part.files().runs(), progress);
         if (!findings.isEmpty()) {
             int more = findings.size() - MOST_FINDINGS;
             throw new IOException(findings.stream().limit(MOST_FINDINGS).collect(Collectors.joining(";\n  "))

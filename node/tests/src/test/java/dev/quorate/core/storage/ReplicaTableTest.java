@@ -38,7 +38,15 @@ class ReplicaTableTest {
         MerkleTree tree = new MerkleTree(storage, new ObjectDigest(Bytes.owning(new byte[16])));
         LeafRebuild rebuild = new LeafRebuild(storage, tree, codec, new TaskList(), new Silent());
         return new ReplicaTable(
-                storage, new TaskList(), () -> steps.add("read"), codec, tree, rebuild, record -> DueTable.NEVER, any -> null, new Silent());
+                storage,
+                new TaskList(),
+                () -> steps.add("read"),
+                codec,
+                tree,
+                rebuild,
+                record -> DueTable.NEVER,
+                any -> null,
+                new Silent());
     }
 
     @Test

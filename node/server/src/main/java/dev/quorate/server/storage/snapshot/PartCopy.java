@@ -115,7 +115,8 @@ final class PartCopy {
             pinned.copyTo(file, this::giveWay, copiedEntries::addAndGet);
             DiskLogFiles.syncDirectory(runFolder);
             DiskLogFiles.syncDirectory(folder.path());
-            var copied = new PartFiles.CopiedTables(name.tables(), Files.size(file), PartFiles.crc32c(file, bytes -> {}));
+            var copied =
+                    new PartFiles.CopiedTables(name.tables(), Files.size(file), PartFiles.crc32c(file, bytes -> {}));
             return new TakenPart(beganMillis, new PartFiles(copied, runs), pinned.meta());
         } finally {
             tables.endCopy();
