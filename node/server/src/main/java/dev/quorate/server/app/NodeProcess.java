@@ -346,7 +346,6 @@ public final class NodeProcess implements AutoCloseable {
                         new SnapshotGrpcService(
                                 cluster, version(), identity::startNo, core, storage.snapshots(), context),
                         new NodeGrpcService(
-                                self.toString(),
                                 version(),
                                 core,
                                 context.clock(),

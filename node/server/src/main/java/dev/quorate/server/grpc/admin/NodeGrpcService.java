@@ -63,7 +63,6 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
      * @param configYaml the effective settings, without secrets
      */
     public NodeGrpcService(
-            String node,
             String version,
             NodeCore core,
             Clock clock,
@@ -73,7 +72,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             String configYaml,
             String monitoringAddress) {
         this.monitoringAddress = monitoringAddress;
-        this.node = node;
+        this.node = core.shard().replica().node().self().toString();
         this.version = version;
         this.core = core;
         this.metrics = metrics;
