@@ -51,7 +51,7 @@ public final class Encodings {
 
     /** Has fields in any order, twice, unknown or of a wrong type. A quarter is also cut, damaged or garbage. */
     public byte[] any(Descriptor type) {
-        byte[] bytes = message(type);
+        byte[] bytes = message(type, false);
         switch (bytes.length == 0 ? -1 : random.nextInt(12)) {
             case 0 -> bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length));
             case 1 -> bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
@@ -61,13 +61,15 @@ public final class Encodings {
         return bytes;
     }
 
-    private byte[] message(Descriptor type) {
+    /** @param withinRare whether the generated parser reads it, which differs from {@link #specified} if a member of a oneof occurs twice */
+    private byte[] message(Descriptor type, boolean withinRare) {
         List<FieldDescriptor> fields = new ArrayList<>();
         for (FieldDescriptor field : type.getFields()) {
             boolean isRare = rare.contains(field.getName());
             int odds = field.getRealContainingOneof() == null ? 1 : 2;
             if (random.nextInt(isRare ? 60 : odds) == 0 && random.nextInt(6) > 0) {
-                fields.addAll(Collections.nCopies(!isRare && random.nextInt(5) == 0 ? 2 : 1, field));
+                boolean once = isRare || (withinRare && field.getRealContainingOneof() != null);
+                fields.addAll(Collections.nCopies(!once && random.nextInt(5) == 0 ? 2 : 1, field));
             }
         }
         Collections.shuffle(fields, random);
@@ -75,7 +77,7 @@ public final class Encodings {
         CodedOutputStream out = CodedOutputStream.newInstance(bytes, 64);
         try {
             for (FieldDescriptor field : fields) {
-                write(out, field);
+                write(out, field, withinRare || rare.contains(field.getName()));
                 if (random.nextInt(10) == 0) {
                     unknown(out, field);
                 }
@@ -87,10 +89,10 @@ public final class Encodings {
         return bytes.toByteArray();
     }
 
-    private void write(CodedOutputStream out, FieldDescriptor field) throws IOException {
+    private void write(CodedOutputStream out, FieldDescriptor field, boolean withinRare) throws IOException {
         int number = field.getNumber();
         switch (field.getType()) {
-            case MESSAGE -> out.writeByteArray(number, message(field.getMessageType()));
+            case MESSAGE -> out.writeByteArray(number, message(field.getMessageType(), withinRare));
             case BYTES ->
                 out.writeByteArray(number, Objects.requireNonNullElseGet(contents.apply(field), this::anyBytes));
             case STRING ->
