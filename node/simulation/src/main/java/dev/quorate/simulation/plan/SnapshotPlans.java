@@ -132,7 +132,7 @@ public final class SnapshotPlans {
         }
         workloads.add(new SnapshotWorkload(
                 random.pick(MERGING),
-                random.pick(List.of(0L, 1L << 54)),
+                random.pick(List.of(0L, 1L << 59)),
                 snapshots(
                         new PlannedSnapshot(atNanos, pausesRing ? random.between(SECOND, 2 * SECOND) : spreadNanos())),
                 restoredRun(restoredWorkloads),
