@@ -98,13 +98,13 @@ public final class LocalReplica {
         this.records = new ReplicaTable(
                 node.storage(),
                 node.loop(),
-                node.time()::renew,
                 codec,
                 tree,
                 rebuild,
                 lifetimes::dueSeconds,
                 keyspace::orderKeyOf,
                 node.metrics());
+        records.afterEachRead(node.time()::renew);
         this.marks = new LinkMarks(records);
         IntSupplier fenceSize = () -> node.table().width()
                 - keyspace.smallestQuorum(node.ring().state().growth())

@@ -45,7 +45,6 @@ public final class ReplicaTable {
     private final Storage storage;
     private final EventLoop loop;
     private final JointCommit joint;
-    private final Runnable afterRead;
     private final HintTable hints;
     private final DueTable due;
     private final OrderTable order;
@@ -66,12 +65,11 @@ public final class ReplicaTable {
     // Null while no bucket has a change feed.
     private @Nullable Journal journal;
     private SoleCopies soleCopies = SoleCopies.NONE;
+    private Runnable afterRead = () -> {};
 
-    /** @param afterRead called when storage has read a record, which may have held the loop up */
     public ReplicaTable(
             Storage storage,
             EventLoop loop,
-            Runnable afterRead,
             RecordCodec codec,
             MerkleTree tree,
             LeafRebuild rebuild,
@@ -82,7 +80,6 @@ public final class ReplicaTable {
         this.order = new OrderTable(storage, orderKeys, metrics);
         this.storage = storage;
         this.loop = loop;
-        this.afterRead = afterRead;
         this.joint = new JointCommit(storage, loop);
         this.codec = codec;
         this.tree = tree;
@@ -92,6 +89,11 @@ public final class ReplicaTable {
         this.queued = metrics.counter("updates_queued_total", "Updates that waited behind a read");
         this.refused = metrics.counter("updates_refused_total", "Updates refused: too many");
         this.damaged = metrics.counter("records_damaged_total", "Reads that found a damaged record");
+    }
+
+    /** The listener is called when storage has been asked for a record, which may have held the loop up. */
+    public void afterEachRead(Runnable listener) {
+        afterRead = listener;
     }
 
     /** The index of hints. Changes only by {@link #commit} and {@link #remove}. */

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 class ReplicaTableTest {
     private final ManualStorage storage = new ManualStorage();
     private final List<Runnable> loopTasks = new ArrayList<>();
-    private final List<String> steps = new ArrayList<>();
     private final ReplicaTable table = newTable();
     private final Key key = new Key(1, Bytes.utf8("k"));
     private final KeyHash hash = new KeyHash(1, 2);
@@ -38,19 +37,13 @@ class ReplicaTableTest {
         MerkleTree tree = new MerkleTree(storage, new ObjectDigest(Bytes.owning(new byte[16])));
         LeafRebuild rebuild = new LeafRebuild(storage, tree, codec, new TaskList(), new Silent());
         return new ReplicaTable(
-                storage,
-                new TaskList(),
-                () -> steps.add("read"),
-                codec,
-                tree,
-                rebuild,
-                record -> DueTable.NEVER,
-                any -> null,
-                new Silent());
+                storage, new TaskList(), codec, tree, rebuild, record -> DueTable.NEVER, any -> null, new Silent());
     }
 
     @Test
     void reportsAReadBeforeTheUpdateGoesOn() {
+        List<String> steps = new ArrayList<>();
+        table.afterEachRead(() -> steps.add("read"));
         assertThat(table.update(key, hash, lookup -> steps.add("update"))).isTrue();
         assertThat(steps).containsExactly("read", "update");
     }
