@@ -343,7 +343,7 @@ final class Relay implements AutoCloseable {
                 options.stream().map(WriteOptions::getRequestId).distinct().count());
         seen.addProperty("strict", options.stream().allMatch(each -> each.getMode() == Mode.MODE_STRICT));
         seen.add("attempts", attempts);
-        // Attempts that are open at once travel on different streams, so a relay that stalls may read the later one first.
+        // Attempts that are open at once travel on different streams, so the relay may read the later one first.
         JsonArray sortedAttempts = new JsonArray();
         options.stream().map(WriteOptions::getAttempt).sorted().forEach(sortedAttempts::add);
         seen.add("sortedAttempts", sortedAttempts);
