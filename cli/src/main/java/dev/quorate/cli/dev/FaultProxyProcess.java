@@ -60,15 +60,16 @@ final class FaultProxyProcess {
     /** @param links asked again for each revision of the plan */
     private static void serve(ClusterFolder folder, Supplier<List<Link>> links, LongPredicate goesOn)
             throws IOException, InterruptedException {
-        try (FaultProxy proxy = FaultProxy.start(links.get())) {
+        try (FaultProxy proxy = FaultProxy.start(List.of())) {
             long inForce = -1;
             String lastProblem = "";
             for (long look = 1; goesOn.test(look); look++) {
                 try {
                     FaultPlan plan = FaultPlan.read(folder);
                     if (plan.revision() != inForce) {
-                        apply(plan, links.get(), proxy);
-                        folder.replace(folder.faultsInForce(), Long.toString(plan.revision()));
+                        boolean listensAtAll = apply(plan, links.get(), proxy);
+                        folder.replace(
+                                folder.faultsInForce(), plan.revision() + (listensAtAll ? "" : LinkProxy.PORT_TAKEN));
                         inForce = plan.revision();
                     }
                     lastProblem = "";
@@ -87,8 +88,10 @@ final class FaultProxyProcess {
         }
     }
 
-    private static void apply(FaultPlan plan, List<Link> links, FaultProxy proxy) {
-        proxy.relink(links).forEach(System.out::println);
+    /** @return false if another program has the port of a link */
+    private static boolean apply(FaultPlan plan, List<Link> links, FaultProxy proxy) {
+        List<String> failures = proxy.relink(links);
+        failures.forEach(System.out::println);
         Map<Direction, Disturbance> disturbances =
                 plan.within(links.stream().map(Link::direction).toList()).disturbances();
         proxy.disturb(disturbances);
@@ -97,6 +100,7 @@ final class FaultProxyProcess {
         }
         System.out.println(
                 "revision " + plan.revision() + ": " + (disturbances.isEmpty() ? "no disturbances" : disturbances));
+        return failures.isEmpty();
     }
 
     /** The ports towards a cluster lead to its nodes in turn. While it is wiped they lead to port 0, where nothing can listen. */

@@ -23,6 +23,10 @@ final class LinkProxy {
     /** Names the file of {@link #writeRoutes} to a node. */
     static final String ROUTES_VARIABLE = "KVNODE_PROXIED_PEERS_FILE";
 
+    /** Follows the revision that the proxy has applied, if it could not listen at the port of a link. */
+    static final String PORT_TAKEN = " with a taken port";
+
+    private static final int MOST_ATTEMPTS = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -124,8 +128,28 @@ final class LinkProxy {
     }
 
     private boolean inForce(long revision) throws IOException {
+        return confirmation().replace(PORT_TAKEN, "").equals(Long.toString(revision));
+    }
+
+    private String confirmation() throws IOException {
         Path file = folder.faultsInForce();
-        return Files.exists(file) && Files.readString(file).equals(Long.toString(revision));
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
+
+    /**
+     * Whether the proxy, which has just started or got its links, must start again with other ports. Another program can take a port after it was chosen.
+     *
+     * @param attempt counts from 1
+     */
+    boolean lostPorts(int attempt) throws IOException {
+        boolean lost = confirmation().endsWith(PORT_TAKEN);
+        if (lost && attempt == MOST_ATTEMPTS) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "other programs took ports of the proxy between the nodes, " + attempt + " times in a row",
+                    "try again; its log " + folder.proxyLog() + " names the ports");
+        }
+        return lost;
     }
 
     /** Also ends all cuts and disturbances. */

@@ -91,6 +91,14 @@ final class LinkedClusters implements ProxiedNetwork {
         if (proxy().alive()) {
             return;
         }
+        launchProxy();
+        for (int attempt = 1; new LinkProxy(folder).lostPorts(attempt); attempt++) {
+            new LinkProxy(folder).end(proxy());
+            launchProxy();
+        }
+    }
+
+    private void launchProxy() throws IOException, InterruptedException {
         Set<Integer> taken = proxy().links().stream()
                 .map(ClusterFile.ProxiedLink::port)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -279,6 +279,24 @@ public final class LocalCluster implements ProxiedNetwork {
     /** Does not wait until they are ready. */
     List<ClusterFile.Node> launchAll(List<ClusterFile.Node> down) throws IOException, InterruptedException {
         LocalRestore.requireFinished(folder);
+        // Before the nodes, which reach each other through the proxy.
+        connect(down);
+        for (int attempt = 1; cluster.proxy().isPresent() && new LinkProxy(folder).lostPorts(attempt); attempt++) {
+            stopProxy();
+            connect(down);
+        }
+        Thread preparing = new Thread(NodeProbe::prepare, "probe");
+        preparing.setDaemon(true);
+        List<ClusterFile.Node> started = new ArrayList<>();
+        for (ClusterFile.Node node : down) {
+            started.add(launch(cluster.node(node.id()).orElseThrow()));
+        }
+        preparing.start();
+        return started;
+    }
+
+    /** Replaces ports that are taken, and starts the proxy if the cluster has one. */
+    private void connect(List<ClusterFile.Node> down) throws IOException, InterruptedException {
         ClusterFile before = cluster;
         cluster = LinkProxy.linked(new Relocation(folder, progress).settle(cluster, down));
         // The proxy of an earlier release, whose nodes have no routes, reads its links only when it starts.
@@ -291,16 +309,7 @@ public final class LocalCluster implements ProxiedNetwork {
             folder.write(cluster);
         }
         updateLinks();
-        // Before the nodes, which reach each other through it.
         startProxy();
-        Thread preparing = new Thread(NodeProbe::prepare, "probe");
-        preparing.setDaemon(true);
-        List<ClusterFile.Node> started = new ArrayList<>();
-        for (ClusterFile.Node node : down) {
-            started.add(launch(cluster.node(node.id()).orElseThrow()));
-        }
-        preparing.start();
-        return started;
     }
 
     /** Whether a node ended because another process listens at one of its ports. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.faults.Direction;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.local.ClusterFile;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The real proxy of a local cluster, between nodes that only print the name of their file of routes. */
 @Tag("full")
+@StartsProcesses
 class ProxiedClusterTest {
     private static final int SILENCE_MILLIS = 150;
 
@@ -96,6 +98,25 @@ class ProxiedClusterTest {
                 .singleElement()
                 .asString()
                 .startsWith("n1 ");
+    }
+
+    @Test
+    void aLinkWhosePortIsTakenAfterItWasChosenGetsAnother() throws Exception {
+        ClusterFile.Node n2 = cluster.file().nodes().get(1);
+        ClusterFile.Node n3 = cluster.prepare(3, "64m", "rack1", "1");
+        int chosen = cluster.file().peerPort(n3, n2);
+
+        try (ServerSocket stranger = new ServerSocket(chosen, 1, InetAddress.getLoopbackAddress())) {
+            cluster.launchAll(List.of(n3));
+            assertThat(cluster.file().peerPort(n3, n2)).isNotEqualTo(stranger.getLocalPort());
+        }
+
+        try (ServerSocket listener = new ServerSocket(n2.peerPort(), 1, InetAddress.getLoopbackAddress());
+                Socket sender = dial(n3, n2);
+                Socket receiver = listener.accept()) {
+            sender.getOutputStream().write(7);
+            assertThat(receiver.getInputStream().read()).isEqualTo(7);
+        }
     }
 
     @Test
