@@ -138,14 +138,16 @@ public final class Coordinator {
 
     public void get(ClientGet get, Duration timeout, Consumer<Result<ClientAnswer>> done) {
         GetCommand command;
+        KeyHash hash;
         try {
-            command = gate.check(get);
+            Key key = gate.key(gate.bucket(get.bucket()), get.key());
+            hash = local.keyspace().hash(key);
+            command = gate.check(get, hash, key);
         } catch (ClientGate.RefusedException refused) {
             done.accept(Result.failed(refused.failure()));
             return;
         }
         Key key = command.key();
-        KeyHash hash = local.keyspace().hash(key);
         if (refusesForeign(hash, done) || refusesUntimed(clockGate.refuses(command), done)) {
             return;
         }
@@ -158,10 +160,10 @@ public final class Coordinator {
         } else if (owners.contains(node.self())) {
             read(command, hash, timeout, answer);
         } else if (command.mode() == Mode.STRICT) {
-            forwarder.get(command, owners, timeout, answer);
+            forwarder.get(command, hash, owners, timeout, answer);
         } else {
             long begunNanos = node.clock().nanos();
-            forwarder.get(command, owners, timeout, result -> {
+            forwarder.get(command, hash, owners, timeout, result -> {
                 if (noOwnerCan(result) && ownership.mayBeFallback(hash)) {
                     asFallback.increment();
                     read(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
@@ -346,10 +348,10 @@ public final class Coordinator {
         if (!owners.contains(node.self())) {
             WriteCommand forwarded = identified(command);
             if (command.mode() == Mode.STRICT) {
-                forwarder.write(forwarded, owners, timeout, answer);
+                forwarder.write(forwarded, hash, owners, timeout, answer);
                 return;
             }
-            forwarder.write(forwarded, owners, timeout, result -> {
+            forwarder.write(forwarded, hash, owners, timeout, result -> {
                 boolean decidedByAbsence = command.ifAbsent() && anOwnerStarts(result);
                 if (noOwnerCan(result) && !decidedByAbsence && ownership.mayBeFallback(hash)) {
                     asFallback.increment();
@@ -364,7 +366,7 @@ public final class Coordinator {
         if (forwarder.hasForwardedFirstAttempt(command)) {
             // If no other owner can be asked, this one handles the retry as any owner would that has not seen the first
             // attempt.
-            forwarder.write(command, owners, timeout, result -> {
+            forwarder.write(command, hash, owners, timeout, result -> {
                 if (noOwnerCan(result) && mayCoordinate(command, hash, owners)) {
                     writes.write(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
                 } else {
@@ -374,7 +376,7 @@ public final class Coordinator {
             return;
         }
         if (!mayCoordinate(command, hash, owners)) {
-            forwarder.write(identified(command), owners, timeout, answer);
+            forwarder.write(identified(command), hash, owners, timeout, answer);
             return;
         }
         writes.write(command, hash, timeout, result -> {
@@ -386,7 +388,11 @@ public final class Coordinator {
             // If no other owner can either, the reason found on this node is more useful than that the others are
             // unreachable.
             forwarder.write(
-                    identified(command), owners, left, there -> answer.accept(noOwnerCan(there) ? result : there));
+                    identified(command),
+                    hash,
+                    owners,
+                    left,
+                    there -> answer.accept(noOwnerCan(there) ? result : there));
         });
     }
 

@@ -99,26 +99,27 @@ public final class RegisterCoordinator {
 
     private void getAtFirstOwner(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
         List<NodeId> owners = local.ownership().owners(command.key(), hash);
-        forwarder.getInOrder(command, owners, timeout, (left, then) -> getHere(command, hash, left, then), done);
+        forwarder.getInOrder(command, hash, owners, timeout, (left, then) -> getHere(command, hash, left, then), done);
     }
 
     /** For a scan or a query, whose keys may belong to other shards of this node. */
     public void getForScan(Key key, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
-        List<NodeId> owners = local.ownership().owners(key, local.keyspace().hash(key));
+        KeyHash hash = local.keyspace().hash(key);
+        List<NodeId> owners = local.ownership().owners(key, hash);
         GetCommand command = new GetCommand(key, owners.size() / 2 + 1, 0, Mode.STRICT);
         Forwarder.OwnTurn<GetAnswer> here = (left, then) -> forwarder.getAtOwnShard(command, own, left, then);
-        forwarder.getInOrder(command, owners, timeout, here, done);
+        forwarder.getInOrder(command, hash, owners, timeout, here, done);
     }
 
     public void write(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
         List<NodeId> owners = local.ownership().owners(command.key(), hash);
         if (command.attempt() > 1 || command.requestId().isEmpty()) {
             forwarder.writeInOrder(
-                    command, owners, timeout, (left, then) -> writeHere(command, hash, left, then), done);
+                    command, hash, owners, timeout, (left, then) -> writeHere(command, hash, left, then), done);
             return;
         }
         FirstAttempt first = new FirstAttempt(command, hash);
-        forwarder.writeInOrder(command, owners, timeout, first, result -> {
+        forwarder.writeInOrder(command, hash, owners, timeout, first, result -> {
             first.end(result);
             done.accept(result);
         });
@@ -140,8 +141,9 @@ public final class RegisterCoordinator {
 
         @Override
         public void coordinate(Duration timeout, Consumer<Result<WriteAnswer>> done) {
-            if (entry == null && ledger.find(ledger.idOf(command, hash), local.nowSeconds()) == null) {
-                entry = ledger.open(ledger.idOf(command, hash), command);
+            if (entry == null) {
+                KeyHash id = ledger.idOf(command, hash);
+                entry = ledger.find(id, local.nowSeconds()) == null ? ledger.open(id, command) : null;
             }
             if (entry == null) {
                 writeHere(command, hash, timeout, done);

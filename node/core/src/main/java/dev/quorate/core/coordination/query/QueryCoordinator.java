@@ -8,6 +8,7 @@ import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientQuery.QueryAnswer;
@@ -87,9 +88,10 @@ public final class QueryCoordinator {
             return;
         }
         GetCommand command = ofQuery.of(key);
-        List<NodeId> owners = local.ownership().owners(key, local.keyspace().hash(key));
+        KeyHash hash = local.keyspace().hash(key);
+        List<NodeId> owners = local.ownership().owners(key, hash);
         if (!owners.contains(local.node().self())) {
-            forwarder.get(command, owners, timeout, done);
+            forwarder.get(command, hash, owners, timeout, done);
             return;
         }
         long deadlineNanos = local.node().clock().nanos() + timeout.toNanos();
@@ -97,7 +99,7 @@ public final class QueryCoordinator {
             // A node that has begun to drain coordinates no new gets, but finishes its pages.
             if (result instanceof Result.Failed<GetAnswer> failed
                     && failed.failure().kind() == Failure.Kind.NODE_STARTING) {
-                forwarder.get(command, owners, local.node().timeUntil(deadlineNanos), done);
+                forwarder.get(command, hash, owners, local.node().timeUntil(deadlineNanos), done);
             } else {
                 done.accept(result);
             }

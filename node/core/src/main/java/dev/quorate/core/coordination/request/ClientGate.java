@@ -144,18 +144,18 @@ public final class ClientGate {
         return grouped;
     }
 
+    /** For a caller that needs no hash of the key. */
     public GetCommand check(ClientGet get) throws RefusedException {
+        Key key = key(bucket(get.bucket()), get.key());
+        return check(get, keyspace.hash(key), key);
+    }
+
+    public GetCommand check(ClientGet get, KeyHash hash, Key key) throws RefusedException {
         Bucket bucket = bucket(get.bucket());
-        Key key = key(bucket, get.key());
         TypeChecks.check(bucket, get);
         boolean localQuorum =
                 get.consistency() == Consistency.LOCAL_QUORUM && get.r().isEmpty();
-        int r = quorum(
-                "r",
-                get.r(),
-                get.consistency(),
-                bucket.r(),
-                localQuorum ? nearOwners(key, keyspace.hash(key)) : bucket.n());
+        int r = quorum("r", get.r(), get.consistency(), bucket.r(), localQuorum ? nearOwners(key, hash) : bucket.n());
         long touchMillis = expiries.lifeMillis("touch", get.touch(), bucket);
         return new GetCommand(
                 key,

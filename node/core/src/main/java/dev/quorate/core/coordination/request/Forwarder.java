@@ -68,11 +68,13 @@ public final class Forwarder {
         this.hedges = node.metrics().counter("forwarded_hedged_total", "Forwarded operations hedged at a second owner");
     }
 
-    public void get(GetCommand command, List<NodeId> owners, Duration timeout, Consumer<Result<GetAnswer>> done) {
+    public void get(
+            GetCommand command, KeyHash hash, List<NodeId> owners, Duration timeout, Consumer<Result<GetAnswer>> done) {
         forwarded.increment();
         int near = datacenter.near(owners).size();
         new Hop<>(
                         epoch -> new PeerRequest.ForwardGet(command, epoch),
+                        hash,
                         owners,
                         command.localQuorum(),
                         // A random owner, or the first of the row would coordinate for all clients that do not choose
@@ -99,10 +101,16 @@ public final class Forwarder {
                                                 .with("node", node.self()))));
     }
 
-    public void write(WriteCommand command, List<NodeId> owners, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+    public void write(
+            WriteCommand command,
+            KeyHash hash,
+            List<NodeId> owners,
+            Duration timeout,
+            Consumer<Result<WriteAnswer>> done) {
         forwarded.increment();
         new Hop<>(
                         epoch -> new PeerRequest.ForwardWrite(command, epoch),
+                        hash,
                         owners,
                         command.localQuorum(),
                         // The same owner for every attempt, since it knows the earlier ones.
@@ -121,12 +129,14 @@ public final class Forwarder {
     /** For a linearizable key: all nodes rank the owners alike, from the order of the row, so that its requests meet at one (consensus.md P7). */
     public void getInOrder(
             GetCommand command,
+            KeyHash hash,
             List<NodeId> owners,
             Duration timeout,
             OwnTurn<GetAnswer> here,
             Consumer<Result<GetAnswer>> done) {
         new Hop<>(
                         epoch -> new PeerRequest.ForwardGet(command, epoch),
+                        hash,
                         owners,
                         false,
                         0,
@@ -139,12 +149,14 @@ public final class Forwarder {
     /** Like {@link #getInOrder}. */
     public void writeInOrder(
             WriteCommand command,
+            KeyHash hash,
             List<NodeId> owners,
             Duration timeout,
             OwnTurn<WriteAnswer> here,
             Consumer<Result<WriteAnswer>> done) {
         new Hop<>(
                         epoch -> new PeerRequest.ForwardWrite(command, epoch),
+                        hash,
                         owners,
                         false,
                         0,
@@ -183,6 +195,7 @@ public final class Forwarder {
 
         Hop(
                 LongFunction<PeerRequest.Keyed> request,
+                KeyHash hash,
                 List<NodeId> owners,
                 boolean nearOnly,
                 int start,
@@ -200,7 +213,7 @@ public final class Forwarder {
             this.done = done;
             this.reader = reader;
             this.owners = owners;
-            this.rowEpoch = ownership.rowEpoch(local.keyspace().hash(key));
+            this.rowEpoch = ownership.rowEpoch(hash);
         }
 
         void begin(@Nullable OwnTurn<A> here) {
