@@ -49,11 +49,13 @@ public record RegisterState(
 
     /** The accepted state of a record. @throws MalformedException unless {@link #acceptedAt} has written it */
     public static RegisterState of(@Nullable VersionedObject object) {
-        if (object != null) {
-            for (Sibling sibling : object.siblingArray()) {
-                if (sibling.kind() == Sibling.Content.REGISTER) {
-                    return decode(sibling);
-                }
+        return object == null ? NOTHING : object.register();
+    }
+
+    static RegisterState acceptedIn(Sibling[] siblings) {
+        for (Sibling sibling : siblings) {
+            if (sibling.kind() == Sibling.Content.REGISTER) {
+                return decode(sibling);
             }
         }
         return NOTHING;

@@ -23,6 +23,7 @@ public final class VersionedObject {
     private @Nullable Bytes encoded;
     private @Nullable ObjectParts parts;
     private @Nullable CounterState counter;
+    private @Nullable RegisterState register;
     private final long valueBytes;
 
     /** Takes the array, which must ascend by dot. The encoding checks that the context covers each dot. */
@@ -71,6 +72,16 @@ public final class VersionedObject {
         if (known == null && siblings.length == 1 && siblings[0].kind() == Sibling.Content.COUNTER) {
             known = CounterState.decode(siblings[0].value());
             counter = known;
+        }
+        return known;
+    }
+
+    /** The accepted state of a linearizable key. It is decoded once. */
+    RegisterState register() {
+        RegisterState known = register;
+        if (known == null) {
+            known = RegisterState.acceptedIn(siblingArray());
+            register = known;
         }
         return known;
     }

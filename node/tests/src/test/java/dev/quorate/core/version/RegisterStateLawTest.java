@@ -35,7 +35,7 @@ class RegisterStateLawTest {
 
                 RegisterState state = expected.accepted() == 0 ? RegisterState.NOTHING : stateAt(expected.accepted());
                 assertThat(Ballots.of(merged)).isEqualTo(expected);
-                assertThat(RegisterState.of(merged)).isEqualTo(state);
+                assertThat(RegisterState.of(merged)).isEqualTo(state).isSameAs(RegisterState.of(merged));
                 assertThat(merged.isDeleted()).isNotEqualTo(state.isPresent());
                 assertThat(RegisterState.inspected(merged).values()).hasSize(state.isPresent() ? 1 : 0);
             }
