@@ -16,7 +16,10 @@ final class VersionRanges {
     /** More than a key uses up in years of writes. All the buckets that a cluster can ever create take less than half of the 63 bits. */
     static final long STEP = 1L << 48;
 
-    /** Covers 511 steps that a cluster takes after its snapshot, of which the copy of a bucket takes 17 (consensus.md P13). It leaves room for 63 restores. */
+    /**
+     * Covers 511 steps that a cluster takes after its snapshot, of which the copy of one of its own buckets takes 17 (consensus.md P13). It leaves room for 63
+     * restores.
+     */
     static final long RESTORE_GAP = 1L << 57;
 
     private VersionRanges() {}
