@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code snapshot plan}, and what {@code dev up --from-snapshot} does without a node, on lists of the members n1, n2 and n10. */
+@StartsProcesses
 class SnapshotPlanTest {
     private static final String FRIDAY = "00000000000000f1";
     private static final List<String> MEMBERS = List.of("n1", "n2", "n10");

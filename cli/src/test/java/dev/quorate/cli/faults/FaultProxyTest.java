@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.cli.StartsProcesses;
 import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Real sockets: node 1 connects to node 2 through the proxy, and the test takes the place of both. */
+@StartsProcesses
 class FaultProxyTest {
     private static final Direction FORTH = new Direction(1, 2);
     private static final Direction BACK = FORTH.reversed();

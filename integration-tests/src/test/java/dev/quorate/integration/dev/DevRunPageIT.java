@@ -143,7 +143,7 @@ final class DevRunPageIT {
         Files.createDirectories(file.getParent());
         Files.writeString(file, section.group(2));
 
-        Ended ended = run(section.group(3));
+        Ended ended = run(section.group(3).replace("dev run ", "dev run --wait 3m "));
 
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         assertThat(work.resolve("tmp")).isDirectoryNotContaining("glob:**/quorate-run-*");

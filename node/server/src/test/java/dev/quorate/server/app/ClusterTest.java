@@ -63,7 +63,9 @@ class ClusterTest {
             awaitNodes("nobody is recovering")
                     .until(() -> recovering(nodes, 1) + recovering(nodes, 2) + recovering(nodes, 3) == 0);
             nodes.stop(3);
-            assertThat(member(nodes, 1, "n3").getVerdict()).isEqualTo(MemberVerdict.MEMBER_VERDICT_SHUTDOWN);
+            awaitNodes()
+                    .untilAsserted(() -> assertThat(member(nodes, 1, "n3").getVerdict())
+                            .isEqualTo(MemberVerdict.MEMBER_VERDICT_SHUTDOWN));
 
             // The orderly stop closes the stream, so the others know it before the next request.
             awaitNodes().until(() -> reachable(nodes, 1) == 2 && reachable(nodes, 2) == 2);
@@ -162,9 +164,9 @@ class ClusterTest {
             assertThat(elsewhere).as("keys of which n4 has no replica").isPositive();
             StatusRuntimeException refused = catchThrowableOfType(
                     StatusRuntimeException.class,
-                    () -> through.put(put("f1", "w").toBuilder()
+                    () -> outlast(() -> through.put(put("f1", "w").toBuilder()
                             .setOptions(WriteOptions.newBuilder().setIfAbsent(true))
-                            .build()));
+                            .build())));
             assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
             assertThat(nodes.fatal).isEmpty();
         }

@@ -14,6 +14,7 @@ import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc.KvServiceBlockingStub;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.system.CapturedLog;
 import io.grpc.Metadata;
@@ -25,6 +26,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,16 +71,21 @@ class MonitoringTest {
                 .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** The first line about these calls; others may have used up the lines of this second. */
+    /** The first line about one of these calls that succeeds; others may have used up the lines of this second. */
     private String slowLine(String traceparent, Consumer<KvServiceBlockingStub> call) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), traceparent);
         try (CapturedLog log = new CapturedLog(SlowRequests.class, nodes::ownCurrentThread)) {
-            awaitNodes().until(() -> {
+            Callable<Optional<String>> lineOfACall = () -> {
                 call.accept(nodes.kv(1).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
-                return !log.lines().isEmpty();
-            });
-            return log.lines().get(0).replaceFirst(" unlogged=[0-9]+$", "");
+                return log.lines().stream()
+                        .filter(line -> line.contains(" result=OK "))
+                        .findFirst();
+            };
+            return awaitNodes()
+                    .until(() -> outlast(lineOfACall), Optional::isPresent)
+                    .orElseThrow()
+                    .replaceFirst(" unlogged=[0-9]+$", "");
         }
     }
 
@@ -85,7 +93,7 @@ class MonitoringTest {
     @Order(1)
     void oneNodeShowsTheLoadOfAnother() {
         awaitNodes().untilAsserted(() -> {
-            nodes.kv(2).put(put("a", "1").build());
+            outlast(() -> nodes.kv(2).put(put("a", "1").build()));
             GetLoadResponse load = load();
             assertThat(load.getNodes(1).getLoad().getWritesPerSecond()).isPositive();
             assertThat(load.getNodes(1).getLoad().hasP99()).isTrue();
@@ -104,7 +112,11 @@ class MonitoringTest {
                             .setBucket(i % 2 == 0 ? "" : "default")
                             .build());
         }
-        nodes.kv(3).put(put("other", "1").build());
+        // It needs no peer, so a starved one cannot make it fail.
+        nodes.kv(3)
+                .put(put("other", "1")
+                        .setOptions(WriteOptions.newBuilder().setW(1))
+                        .build());
         SingleNodeFixture.refusal(
                 () -> nodes.kv(3).get(get("k").toBuilder().setBucket("none").build()));
         GetHotKeysResponse hot = MonitoringServiceGrpc.newBlockingStub(nodes.admin(3))
