@@ -1,23 +1,15 @@
 package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.cli.program.InvokingMain;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,29 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launchers are code too: their syntax, and how they choose a Java. */
 @StartsProcesses
-class LauncherTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-
-    private Path folder;
-
-    /** The launchers resolve symbolic links, and on macOS the temporary folder lies behind one. */
-    @BeforeEach
-    void resolveFolder(@TempDir Path temporary) throws IOException {
-        folder = temporary.toRealPath();
-    }
-
-    private record Result(int exitCode, String output) {}
-
-    private static Result sh(Map<String, String> environment, String... arguments)
-            throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.matches("KV(CTL|NODE)_.*|.*JAVA_(TOOL_)?OPTIONS"));
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Result(process.waitFor(), output);
-    }
-
+class LauncherTest extends LauncherChecks {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -69,18 +39,6 @@ class LauncherTest {
     @ValueSource(strings = {"kvctl", "kvnode"})
     void launchersAreExecutable(String script) {
         assertThat(ROOT.resolve(script)).isExecutable();
-    }
-
-    /** Runs a part of the launcher's functions. */
-    private static Result launcher(Path home, Map<String, String> environment, String commands) throws Exception {
-        return sh(
-                environment,
-                "sh",
-                "-euc",
-                "program=kvctl; home=$1; . \"$2\"; " + commands,
-                "sh",
-                home.toString(),
-                ROOT.resolve("cli/src/main/launcher/launcher.sh").toString());
     }
 
     @ParameterizedTest
@@ -240,11 +198,6 @@ class LauncherTest {
         assertThat(result.output()).contains("Failed to fetch Maven", "the build failed");
     }
 
-    private void jar(Path file) throws IOException {
-        Files.createDirectories(file.getParent());
-        Files.createFile(file);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"home", "node", "target"})
     void aCheckoutThatWasMovedRunsItsOwnJars(String parent) throws Exception {
@@ -269,49 +222,6 @@ class LauncherTest {
         Files.delete(library);
         assertThat(launcher(moved, Map.of(), find).output()).isEqualTo("no " + library + "\n");
     }
-
-    /** An installed package, and in place of Java a script that prints its arguments and writes the class archives it is asked for. */
-    private Path installed() throws Exception {
-        Path installed = folder.resolve("usr/lib and more");
-        Path lib = Files.createDirectories(installed.resolve("lib"));
-        Path command = Files.createDirectories(installed.resolve("bin")).resolve("kvctl");
-        Files.copy(ROOT.resolve("kvctl"), command, StandardCopyOption.COPY_ATTRIBUTES);
-        Files.copy(ROOT.resolve("cli/src/main/launcher/launcher.sh"), lib.resolve("launcher.sh"));
-        Files.copy(ROOT.resolve("distribution/src/main/launcher/installed.sh"), lib.resolve("installed.sh"));
-        for (String program : new String[] {"kvctl", "kvnode"}) {
-            Files.writeString(lib.resolve(program + ".classpath"), "./gson.jar:./quorate-sdk-1.jar");
-        }
-        for (String name : new String[] {"quorate-cli-1", "quorate-server-1", "quorate-sdk-1", "gson"}) {
-            jar(lib.resolve(name + ".jar"));
-        }
-        Path java = folder.resolve("jdk/bin/java");
-        jar(java);
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(java, """
-                #!/bin/sh
-                [ -z "${BROKEN-}" ] || case " $* " in *" -Xshare:dump "*) exit 1 ;; esac
-                for a; do case $a in -XX:SharedArchiveFile=*) [ -e "${a#*=}" ] || echo classes >"${a#*=}" ;; esac; done
-                case " $* " in *" -XX:AOTMode=create "*)
-                    while [ -e "$HOME/hold" ]; do sleep 0.1; done
-                    for a; do case $a in -XX:AOTCache=*) echo "$*" >"${a#*=}" ;; esac; done ;;
-                esac
-                printf '%s\\n' "$@"
-                """);
-        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"17.0.15\"\n");
-        return command;
-    }
-
-    private Result run(Path command, String... variables) throws Exception {
-        Map<String, String> environment = new HashMap<>(
-                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "HOME", folder.toString(), "XDG_CACHE_HOME", ""));
-        for (String variable : variables) {
-            String[] nameAndValue = variable.split("=", 2);
-            environment.put(nameAndValue[0], nameAndValue[1]);
-        }
-        return sh(environment, command.toString(), "get", "hello");
-    }
-
-    private static final String PREPARING = "kvctl: preparing a faster start (once for this JDK)...\n";
 
     @Test
     void anInstalledPackageRunsItsJarsAndKeepsClassArchivesWithTheUser() throws Exception {
@@ -386,111 +296,6 @@ class LauncherTest {
                 .contains("-cp\n" + lib + "/quorate-benchmarks-1.jar:" + lib + "/quorate-cli-1.jar\n");
     }
 
-    @Test
-    void aClassArchiveThatDoesNotFitIsMadeAgain() throws Exception {
-        Path command = installed();
-        run(command);
-        Path jar = command.resolveSibling("../lib/gson.jar");
-        Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(1000)));
-        assertThat(run(command).output()).startsWith(PREPARING);
-        assertThat(run(command).output()).startsWith("-XX:SharedArchiveFile=");
-
-        Path moved = Files.move(folder.resolve("usr/lib and more"), folder.resolve("moved"));
-        Path cache = folder.resolve(".cache/quorate");
-        Files.createDirectories(Path.of(cache + moved.toString()));
-        Files.move(
-                Path.of(cache + folder.toString(), "usr/lib and more/bin"), Path.of(cache + moved.toString(), "bin"));
-        assertThat(run(moved.resolve("bin/kvctl")).output()).startsWith(PREPARING);
-        assertThat(run(moved.resolve("bin/kvctl")).output()).startsWith("-XX:SharedArchiveFile=");
-    }
-
-    @Test
-    void withoutAClassArchiveACommandRunsAllTheSame() throws Exception {
-        Path command = installed();
-        Result first = run(command, "BROKEN=yes");
-        assertThat(first.exitCode()).isZero();
-        assertThat(first.output())
-                .contains("kvctl: kvctl starts slower, because its class archive could not be made: see ")
-                .endsWith("get\nhello\n");
-        assertThat(run(command, "BROKEN=yes").output()).startsWith("-Xmx").endsWith("get\nhello\n");
-    }
-
-    @Test
-    void aCommandDoesNotWaitForTheArchiveThatAnotherOneMakes() throws Exception {
-        Path command = installed();
-        Path lock = Files.createDirectories(Path.of(folder + "/.cache/quorate" + command.getParent(), "archives.lock"));
-        Files.writeString(lock.resolve("pid"), ProcessHandle.current().pid() + "\n");
-        Result result = run(command);
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.output()).startsWith("-Xmx").endsWith("get\nhello\n");
-        assertThat(lock).exists();
-    }
-
-    private Path installedWithJava25() throws Exception {
-        Path command = installed();
-        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
-        return command;
-    }
-
-    @Test
-    void fromJava25OnAPackageMakesAotCachesInTheBackground() throws Exception {
-        Path command = installedWithJava25();
-        Path state = Path.of(folder + "/.cache/quorate" + command.getParent());
-        Path hold = Files.createFile(folder.resolve("hold"));
-        try {
-            assertThat(run(command).output()).startsWith("-Xmx").endsWith("get\nhello\n");
-        } finally {
-            Files.delete(hold);
-        }
-
-        await().until(() ->
-                Files.exists(state.resolve("kvnode-25.0.3.aot")) && Files.notExists(state.resolve("archives.lock")));
-
-        assertThat(run(command).output())
-                .startsWith("-XX:AOTCache=" + state + "/kvctl-25.0.3.aot\n")
-                .doesNotContain("SharedArchiveFile");
-        assertThat(state.resolve("kvnode-25.0.3.aot")).content().contains("-XX:+UseCompactObjectHeaders");
-        assertThat(state.resolve("kvnode-25.0.3.log")).content().contains("-XX:AOTMode=record", "\nprofiles\n");
-    }
-
-    /** As the Debian package does when it is installed. */
-    @Test
-    void aCommandWaitsForAotCachesIfAskedAndTakesNoneThatIsOutdated() throws Exception {
-        Path command = installedWithJava25();
-        assertThat(run(command, "KVCTL_BUILD=wait").output()).startsWith(PREPARING + "-XX:AOTCache=");
-        assertThat(run(command, "KVCTL_BUILD=never").output()).startsWith("-XX:AOTCache=");
-
-        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.4\"\n");
-        assertThat(run(command, "KVCTL_BUILD=never").output()).startsWith("-Xmx");
-
-        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
-        Files.setLastModifiedTime(
-                command.resolveSibling("../lib/gson.jar"),
-                FileTime.from(Instant.now().plusSeconds(1000)));
-        assertThat(run(command, "KVCTL_BUILD=never").output()).startsWith("-Xmx");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "25, KVNODE_OPTS, -XX:+UseG1GC -Xmx4g, -XX:AOTCache=file",
-        "25, KVNODE_OPTS, -XX:AOTMode=on, -XX:AOTCache=file",
-        "25, KVNODE_OPTS, -XX:+UseZGC, ''",
-        "25, KVNODE_OPTS, -XX:-UseCompactObjectHeaders, ''",
-        "25, KVNODE_OPTS, -Xshare:off, ''",
-        "25, KVNODE_OPTS, -XX:SharedArchiveFile=own.jsa, ''",
-        "25, KVNODE_OPTS, -XX:AOTCacheOutput=own.aot, ''",
-        "25, JAVA_TOOL_OPTIONS, -javaagent:agent.jar, ''",
-        "25, JDK_JAVA_OPTIONS, @options, ''",
-        "24, KVNODE_OPTS, -XX:+UseZGC, -XX:SharedArchiveFile=file"
-    })
-    void anAotCacheIsLeftOutBesideOptionsThatContradictIt(int java, String variable, String options, String chosen)
-            throws Exception {
-        String choose = "archive=file; flags=${KVNODE_OPTS-}; choose_archive_option; echo \"$archive_option\"";
-
-        assertThat(launcher(ROOT, Map.of(variable, options), "java_version=" + java + "; " + choose))
-                .isEqualTo(new Result(0, chosen + "\n"));
-    }
-
     @ParameterizedTest
     @CsvSource({"24, false", "25, true"})
     void nodesHaveCompactHeadersFromJava25On(int java, boolean compact) throws Exception {
@@ -498,19 +303,6 @@ class LauncherTest {
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.output().contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compact);
-    }
-
-    /** The Debian package has them. */
-    @Test
-    void classArchivesForAllUsersAreTaken() throws Exception {
-        Path command = installed();
-        Path shared =
-                Files.createDirectory(command.resolveSibling("../archives").normalize());
-        assertThat(run(command).output()).startsWith(PREPARING + "-XX:SharedArchiveFile=" + shared);
-        // As for a user who cannot write there.
-        Path launcher = command.resolveSibling("../lib/installed.sh");
-        Files.writeString(launcher, Files.readString(launcher).replace("[ ! -w ", "[ x != "));
-        assertThat(run(command).output()).startsWith("-XX:SharedArchiveFile=" + shared);
     }
 
     @ParameterizedTest
