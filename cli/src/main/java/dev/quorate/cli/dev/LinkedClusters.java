@@ -86,12 +86,11 @@ final class LinkedClusters implements ProxiedNetwork {
                 .toList();
     }
 
-    /** Unless it runs. Replaces ports that other programs have taken. */
+    /** Unless it runs and has all its ports. Replaces ports that other programs have taken. */
     void startProxy() throws IOException, InterruptedException {
-        if (proxy().alive()) {
-            return;
+        if (!proxy().alive()) {
+            launchProxy();
         }
-        launchProxy();
         for (int attempt = 1; new LinkProxy(folder).lostPorts(attempt); attempt++) {
             new LinkProxy(folder).end(proxy());
             launchProxy();
