@@ -4,7 +4,6 @@ import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
@@ -36,9 +35,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -98,12 +95,7 @@ class CollectingNodesTest {
         nodes.stop(3);
         Files.move(data, folder.resolve("current"));
         Files.move(copy, data);
-        // A node waits only a few seconds for a peer that could tell it.
-        Callable<Throwable> start = () -> catchThrowable(() -> {
-            nodes.startNode(3);
-            nodes.stop(3);
-        });
-        assertThat(awaitNodes().pollInSameThread().until(start, Objects::nonNull))
+        assertThatThrownBy(() -> nodes.startNode(3))
                 .isInstanceOf(IdentityException.class)
                 .hasMessageContainingAll("a copy from before ring", "empty storage.dir");
 
