@@ -5,11 +5,13 @@ import dev.quorate.core.coordination.request.ClientGate.RefusedException;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage.KeyRange;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param read the quorum of each step. Its key is the group: the partition key with the separator
  * @param sortKeys what the client has not passed yet; it may be empty
  */
-record CheckedQuery(GetCommand read, KeyRange sortKeys, boolean reverse, boolean keysOnly) {
-    static CheckedQuery of(ClientQuery query, ClientGate gate) throws RefusedException {
+record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boolean reverse, boolean keysOnly) {
+    static CheckedQuery of(ClientQuery query, ClientGate gate, Keyspace keyspace) throws RefusedException {
         gate.require(Feature.GROUPS, "Query");
         Bucket bucket = gate.bucket(query.bucket());
         if (!bucket.isGrouped()) {
@@ -41,19 +43,26 @@ record CheckedQuery(GetCommand read, KeyRange sortKeys, boolean reverse, boolean
         if (start != null && end != null && start.compareTo(end) > 0) {
             throw ClientGate.invalid("start", "it is above end; start is the lower bound, also in a reverse query");
         }
-        GetCommand read = gate.check(new ClientGet(
+        Key group = gate.key(bucket, prefix.group().bytes());
+        KeyHash groupHash = keyspace.hash(group);
+        ClientGet get = new ClientGet(
                 query.bucket(),
-                prefix.group().bytes(),
+                group.bytes(),
                 query.consistency(),
                 query.r(),
                 query.pr(),
                 Mode.STRICT,
                 null,
-                query.blockingRepair()));
+                query.blockingRepair());
+        GetCommand read = gate.check(get, groupHash, group);
         KeyRange whole =
                 new KeyRange(start == null ? prefix.sortKey() : start, end == null ? above(prefix.sortKey()) : end);
         return new CheckedQuery(
-                read, after == null ? whole : behind(whole, after, query.reverse()), query.reverse(), query.keysOnly());
+                read,
+                groupHash,
+                after == null ? whole : behind(whole, after, query.reverse()),
+                query.reverse(),
+                query.keysOnly());
     }
 
     private static GroupedKey split(Bucket bucket, Bytes bytes, String field) throws RefusedException {
@@ -113,7 +122,7 @@ record CheckedQuery(GetCommand read, KeyRange sortKeys, boolean reverse, boolean
     CheckedQuery after(Bytes key) {
         Bytes sortKey = Bytes.owning(
                 Arrays.copyOfRange(key.unsafeArray(), group().bytes().length(), key.length()));
-        return new CheckedQuery(read, behind(sortKeys, sortKey, reverse), reverse, keysOnly);
+        return new CheckedQuery(read, groupHash, behind(sortKeys, sortKey, reverse), reverse, keysOnly);
     }
 
     /** Of whole keys, as the client gets them. */

@@ -5,7 +5,6 @@ import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.PageEntries;
 import dev.quorate.core.coordination.request.PageRetries;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientQuery.QueryAnswer;
@@ -34,7 +33,6 @@ final class QueryAttempt {
     private final NodeContext node;
     private final QueryMetrics metrics;
     private final String bucketName;
-    private final KeyHash groupHash;
     private final OwnNode own;
     private final Consumer<Result<QueryAnswer>> done;
     private final PageEntries page;
@@ -64,7 +62,6 @@ final class QueryAttempt {
         this.node = local.node();
         this.metrics = coordinator.metrics;
         this.bucketName = query.bucket();
-        this.groupHash = local.keyspace().hash(checked.group());
         this.own = own;
         this.done = done;
         this.rest = checked;
@@ -85,7 +82,7 @@ final class QueryAttempt {
         } else if (!failsAsDropped()) {
             // With keys to return, a silent owner must not keep the answer until the client has given up.
             long untilNanos = passed.isEmpty() ? deadlineNanos : beganNanos + (deadlineNanos - beganNanos) / 4 * 3;
-            new QueryStep(coordinator, rest, groupHash, entriesOfAStep, own, untilNanos, this::stepped).begin();
+            new QueryStep(coordinator, rest, rest.groupHash(), entriesOfAStep, own, untilNanos, this::stepped).begin();
         }
     }
 
@@ -119,7 +116,9 @@ final class QueryAttempt {
             KeyedObject record = each.getValue();
             if (page.room() == 0
                     || !page.add(
-                            local.keyspace().hashIn(groupHash, record.key()), record, merge.isPartial(each.getKey()))) {
+                            local.keyspace().hashIn(rest.groupHash(), record.key()),
+                            record,
+                            merge.isPartial(each.getKey()))) {
                 // The next page reads the rest of this step again.
                 endEarly(page.room() == 0 ? metrics.endedByLimit() : metrics.endedByBytes());
                 return;

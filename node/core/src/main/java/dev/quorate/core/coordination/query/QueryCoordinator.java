@@ -71,7 +71,7 @@ public final class QueryCoordinator {
     public void query(ClientQuery query, OwnNode own, Duration timeout, Consumer<Result<QueryAnswer>> done) {
         CheckedQuery checked;
         try {
-            checked = CheckedQuery.of(query, gate);
+            checked = CheckedQuery.of(query, gate, local.keyspace());
         } catch (ClientGate.RefusedException refused) {
             done.accept(Result.failed(refused.failure()));
             return;

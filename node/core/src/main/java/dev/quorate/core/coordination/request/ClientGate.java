@@ -144,12 +144,6 @@ public final class ClientGate {
         return grouped;
     }
 
-    /** For a caller that needs no hash of the key. */
-    public GetCommand check(ClientGet get) throws RefusedException {
-        Key key = key(bucket(get.bucket()), get.key());
-        return check(get, keyspace.hash(key), key);
-    }
-
     public GetCommand check(ClientGet get, KeyHash hash, Key key) throws RefusedException {
         Bucket bucket = bucket(get.bucket());
         TypeChecks.check(bucket, get);
