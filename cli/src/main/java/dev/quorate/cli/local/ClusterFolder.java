@@ -10,6 +10,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
@@ -184,7 +185,7 @@ public final class ClusterFolder {
     /** Call before a new cluster is written, for what an interrupted restore may have left. */
     public void forgetCluster() throws IOException {
         for (Path file : List.of(clusterFile(), restorePlan(), restoredPlan())) {
-            Files.deleteIfExists(file);
+            delete(file);
         }
     }
 
@@ -323,7 +324,7 @@ public final class ClusterFolder {
      * of the same length overwrites the old one, so that a cluster can still start.
      */
     public void replace(Path file, String text) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Path temporary = temporary(file);
         try {
             Files.writeString(temporary, text, CREATE, TRUNCATE_EXISTING, WRITE, DSYNC);
         } catch (IOException full) {
@@ -409,7 +410,7 @@ public final class ClusterFolder {
     }
 
     private void writeSecret(Path file, byte[] content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Path temporary = temporary(file);
         SecretFile.write(temporary, content);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
@@ -499,7 +500,7 @@ public final class ClusterFolder {
                 token(),
                 publicAuthority(),
                 authority())) {
-            Files.deleteIfExists(file);
+            delete(file);
         }
         forgetCluster();
         Files.deleteIfExists(root.resolve("cluster.lock"));
@@ -510,6 +511,17 @@ public final class ClusterFolder {
         if (empty) {
             Files.delete(root);
         }
+    }
+
+    /** Also deletes a replacement that a killed process did not finish. The proxy writes one whenever a linked cluster goes. */
+    private static void delete(Path file) throws IOException {
+        Files.deleteIfExists(temporary(file));
+        Files.deleteIfExists(DurableFiles.temporary(file));
+        Files.deleteIfExists(file);
+    }
+
+    private static Path temporary(Path file) {
+        return file.resolveSibling(file.getFileName() + ".new");
     }
 
     /** For a temporary folder, in which the user keeps nothing. */

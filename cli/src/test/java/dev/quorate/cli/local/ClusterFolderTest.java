@@ -149,4 +149,18 @@ class ClusterFolderTest {
         folder.wipe(CLUSTER);
         assertThat(folder.root()).doesNotExist();
     }
+
+    @Test
+    void wipeDeletesWhatAKilledProcessHadBegunToWrite() throws IOException {
+        ClusterFolder folder = new ClusterFolder(temporary.resolve("dev"));
+        folder.create();
+        folder.write(CLUSTER);
+        for (String name : List.of("faults.inforce.new", "cluster.json.new", "redis.json.new", "restoring.json.tmp")) {
+            Files.createFile(folder.root().resolve(name));
+        }
+
+        folder.wipe(CLUSTER);
+
+        assertThat(folder.root()).doesNotExist();
+    }
 }
