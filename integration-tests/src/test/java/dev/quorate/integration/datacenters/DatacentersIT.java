@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.benchmarks.load.Recording;
+import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -31,7 +33,6 @@ import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -251,16 +253,13 @@ final class DatacentersIT {
 
     /** Prints the latencies, and returns their median. */
     private static Duration timed(String what, Consumer<String> request) {
-        long[] nanos = new long[REQUESTS];
+        Histogram nanos = Recording.emptyHistogram();
         for (int i = 0; i < REQUESTS; i++) {
             long began = System.nanoTime();
             request.accept("distant-" + i);
-            nanos[i] = System.nanoTime() - began;
+            nanos.recordValue(System.nanoTime() - began);
         }
-        Arrays.sort(nanos);
-        System.out.printf(
-                "datacenters: %-30s p50 %5.1f ms, p99 %5.1f ms%n",
-                what, nanos[REQUESTS / 2] / 1e6, nanos[REQUESTS * 99 / 100] / 1e6);
-        return Duration.ofNanos(nanos[REQUESTS / 2]);
+        System.out.printf("datacenters: %-30s %s%n", what, Latencies.of(nanos).text());
+        return Duration.ofNanos(nanos.getValueAtPercentile(50));
     }
 }

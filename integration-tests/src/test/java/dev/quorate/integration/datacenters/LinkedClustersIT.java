@@ -3,6 +3,8 @@ package dev.quorate.integration.datacenters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.benchmarks.load.Recording;
+import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Filling;
@@ -24,11 +26,11 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,25 +91,22 @@ final class LinkedClustersIT {
             inEast.take();
             inWest.take();
             long beganNanos = System.nanoTime();
-            List<Long> lags = new ArrayList<>();
-            while (lags.size() < PROBES || secondsSince(beganNanos) < MEASURED.toSeconds()) {
-                lags.add(nanosUntilRead("probe" + lags.size(), inEast.bucket(), inWest.bucket()));
-                lags.add(nanosUntilRead("probe" + lags.size(), inWest.bucket(), inEast.bucket()));
+            Histogram lags = Recording.emptyHistogram();
+            while (lags.getTotalCount() < PROBES || secondsSince(beganNanos) < MEASURED.toSeconds()) {
+                lags.recordValue(nanosUntilRead("probe" + lags.getTotalCount(), inEast.bucket(), inWest.bucket()));
+                lags.recordValue(nanosUntilRead("probe" + lags.getTotalCount(), inWest.bucket(), inEast.bucket()));
             }
             awaitWrites(inEast, inWest);
             List<SteadyWrites.Period> periods = List.of(inEast.take(), inWest.take());
-            double rate = periods.stream()
-                            .mapToInt(period -> period.nanos().size())
-                            .min()
-                            .orElseThrow()
+            double rate = Math.min(periods.get(0).writes(), periods.get(1).writes())
                     / secondsSince(beganNanos);
             System.out.printf(
                     "%s: 80 ms round trip, %.0f writes/s on each side; from put to read in the other cluster: median %.0f ms, p99 %.0f ms of %d probes%n%s",
                     TEST,
                     rate,
-                    millisAt(0.5, lags),
-                    millisAt(0.99, lags),
-                    lags.size(),
+                    Latencies.of(lags).p50Micros() / 1e3,
+Latencies.of(lags).p99Micros() / 1e3,
+lags.getTotalCount(),
                     east.succeeds("link", "status"));
             assertThat(periods).flatMap(SteadyWrites.Period::failures).allMatch(Starvation::explains);
             List<String> keys = stopBoth(inEast, inWest);
@@ -196,23 +195,24 @@ final class LinkedClustersIT {
     }
 
     private static void assertUnaffected(Site site, SteadyWrites.Period before, SteadyWrites.Period during) {
-        double usual = millisAt(0.99, before.nanos());
-        double cut = millisAt(0.99, during.nanos());
+        double usual = before.latencies().p99Micros() / 1e3;
+        double cut = during.latencies().p99Micros() / 1e3;
         System.out.printf(
                 "%s: %s had p99 %.1f ms before the cut, %.1f ms during it; %d writes, %d failed%n",
                 TEST,
                 site.name(),
                 usual,
                 cut,
-                during.nanos().size(),
+                during.writes(),
                 during.failures().size());
         assertThat(during.failures()).allMatch(Starvation::explains);
     }
 
     /** Waits for further acknowledged writes in both clusters. */
     private static void awaitWrites(SteadyWrites one, SteadyWrites other) {
-        int enough = Math.max(one.acknowledged(), other.acknowledged()) + WRITES_PER_PHASE;
-        await("more writes").until(() -> Math.min(one.acknowledged(), other.acknowledged()) >= enough);
+        int ofOne = one.acknowledged() + WRITES_PER_PHASE;
+        int ofOther = other.acknowledged() + WRITES_PER_PHASE;
+        await("more writes").until(() -> one.acknowledged() >= ofOne && other.acknowledged() >= ofOther);
     }
 
     @Test
@@ -482,12 +482,6 @@ final class LinkedClustersIT {
         return Stream.concat(one.stop().stream(), other.stop().stream())
                 .distinct()
                 .toList();
-    }
-
-    /** The latency that this share of the requests does not exceed. */
-    private static double millisAt(double share, Collection<Long> nanos) {
-        long[] sorted = nanos.stream().mapToLong(Long::longValue).sorted().toArray();
-        return sorted[(int) Math.ceil(share * sorted.length) - 1] / 1e6;
     }
 
     private static double secondsSince(long nanos) {

@@ -1,19 +1,18 @@
 package dev.quorate.integration.datacenters;
 
+import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.integration.load.SteadyRate;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.HdrHistogram.Histogram;
 
 /** Writes to one cluster at a fixed rate, as long as fewer than a given number of writes await their answers. Keys repeat, and one in a hundred is written in the other clusters too. */
 final class SteadyWrites implements AutoCloseable {
@@ -26,15 +25,12 @@ final class SteadyWrites implements AutoCloseable {
     private final Random random = new Random(Trial.SEED);
     private final SteadyRate operations;
     private final Set<String> written = ConcurrentHashMap.newKeySet();
-    private volatile Period period = new Period();
+    private final AtomicInteger acknowledged = new AtomicInteger();
+    private volatile Set<String> keysOfPeriod = ConcurrentHashMap.newKeySet();
     private int failuresTaken;
 
     /** The answers in some time. */
-    record Period(Queue<Long> nanos, Set<String> keys, List<Throwable> failures) {
-        Period() {
-            this(new ConcurrentLinkedQueue<>(), ConcurrentHashMap.newKeySet(), new ArrayList<>());
-        }
-    }
+    record Period(long writes, Latencies latencies, Set<String> keys, List<Throwable> failures) {}
 
     SteadyWrites(Site site, int perSecond, int mostInFlight, int keys) {
         this.site = site.name();
@@ -44,18 +40,16 @@ final class SteadyWrites implements AutoCloseable {
                 .requestTimeout(Trial.TIMEOUT)
                 .build();
         bucket = client.bucket("default", Codec.utf8());
-        operations = new SteadyRate(mostInFlight);
-        operations.start(second -> perSecond, Duration.ZERO, number -> write());
+        operations = new SteadyRate(second -> perSecond, mostInFlight, number -> write());
+        operations.start();
     }
 
     private CompletableFuture<?> write() {
         int number = random.nextInt(keys);
         String key = (number % SHARED_ONE_IN == 0 ? "shared" : site) + number;
-        long beganNanos = System.nanoTime();
-        return bucket.putAsync(key, "%-100s".formatted(site + beganNanos)).thenRun(() -> {
-            Period now = period;
-            now.nanos().add(System.nanoTime() - beganNanos);
-            now.keys().add(key);
+        return bucket.putAsync(key, "%-100s".formatted(site + System.nanoTime())).thenRun(() -> {
+            keysOfPeriod.add(key);
+            acknowledged.incrementAndGet();
             written.add(key);
         });
     }
@@ -64,18 +58,18 @@ final class SteadyWrites implements AutoCloseable {
         return bucket;
     }
 
-    /** The number of acknowledged writes since the last {@link #take}. */
     int acknowledged() {
-        return period.nanos().size();
+        return acknowledged.get();
     }
 
     /** The answers since the last call. */
     Period take() {
-        Period ended = period;
-        period = new Period();
-        operations.failures().stream().skip(failuresTaken).forEach(ended.failures()::add);
-        failuresTaken += ended.failures().size();
-        return ended;
+        Set<String> changed = keysOfPeriod;
+        keysOfPeriod = ConcurrentHashMap.newKeySet();
+        Histogram nanos = operations.take().service();
+        List<Throwable> failures = operations.failures().stream().skip(failuresTaken).toList();
+        failuresTaken += failures.size();
+        return new Period(nanos.getTotalCount(), Latencies.of(nanos), changed, failures);
     }
 
     /** Waits for the last answers; returns all keys that were written. */

@@ -2,57 +2,59 @@ package dev.quorate.integration.load;
 
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
+import dev.quorate.benchmarks.load.OpenLoop;
+import dev.quorate.benchmarks.load.Recording;
+import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Work;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Begins numbered operations at a rate. The open loop of the benchmarks drops those for which it has no room; here they wait, so a slow machine only delays them. */
+/**
+ * Runs a test's own operations in the {@link OpenLoop} of the benchmarks. It keeps their exceptions, so that {@link Starvation} can judge them. An operation
+ * without room waits and is not dropped, so a slow machine only delays it.
+ */
 public final class SteadyRate {
+    /** Each operation chooses its own call and key. */
+    private static final Work.Step ANY = new Work.Step(Target.Operation.PUT, 0);
+
     private final int mostInFlight;
     private final Semaphore room;
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-    private CompletableFuture<Void> pacing = CompletableFuture.completedFuture(null);
-    private volatile boolean stopping;
-
-    public SteadyRate(int mostInFlight) {
-        this.mostInFlight = mostInFlight;
-        room = new Semaphore(mostInFlight);
-    }
+    private final OpenLoop loop;
+    private volatile @Nullable RuntimeException defect;
 
     /**
      * @param rate operations a second, by the seconds since the start
-     * @param shortestPause operations that become due within it begin together, which costs less processor time
-     * @param operation is called on one thread
+     * @param operation is called on one thread, with the numbers from 0 on
      */
-    public void start(DoubleUnaryOperator rate, Duration shortestPause, LongFunction<CompletableFuture<?>> operation) {
-        pacing = CompletableFuture.runAsync(
-                () -> pace(rate, shortestPause, operation), task -> new Thread(task, "steady-rate").start());
+    public SteadyRate(DoubleUnaryOperator rate, int mostInFlight, LongFunction<CompletableFuture<?>> operation) {
+        this.mostInFlight = mostInFlight;
+        room = new Semaphore(mostInFlight);
+        loop = new OpenLoop(new Numbered(operation), this::awaitRoom, rate, Integer.MAX_VALUE).inBatches();
     }
 
-    private void pace(DoubleUnaryOperator rate, Duration shortestPause, LongFunction<CompletableFuture<?>> operation) {
-        long beganNanos = System.nanoTime();
-        double dueSecond = 0;
-        for (long number = 0; !stopping; number++) {
-            room.acquireUninterruptibly();
-            var unused = operation.apply(number).whenComplete((answer, failure) -> {
-                if (failure != null) {
-                    failures.add(failure instanceof CompletionException ? failure.getCause() : failure);
-                }
-                room.release();
-            });
-            dueSecond += 1 / rate.applyAsDouble(dueSecond);
-            long earlyNanos = beganNanos + (long) (dueSecond * 1e9) - System.nanoTime();
-            if (earlyNanos > 0) {
-                LockSupport.parkNanos(Math.max(earlyNanos, shortestPause.toNanos()));
-            }
+    public void start() {
+        loop.start();
+    }
+
+    private Work.@Nullable Step awaitRoom() {
+        if (defect != null) {
+            return null;
         }
+        room.acquireUninterruptibly();
+        return ANY;
+    }
+
+    /** The latencies since the last call. */
+    public Recording.Interval take() {
+        return loop.recording().take();
     }
 
     /** In the order in which they occurred. */
@@ -62,9 +64,45 @@ public final class SteadyRate {
 
     /** Waits for the last answers. Fails if an operation could not even begin. */
     public void stop() {
-        stopping = true;
-        await("the end of the load").until(pacing::isDone);
-        pacing.join();
+        try {
+            loop.stop();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
         await("the last answers").until(() -> room.availablePermits() == mostInFlight);
+        if (defect != null) {
+            throw new AssertionError("an operation could not begin", defect);
+        }
+    }
+
+    private final class Numbered implements Target {
+        private final LongFunction<CompletableFuture<?>> operation;
+        private long next;
+
+        Numbered(LongFunction<CompletableFuture<?>> operation) {
+            this.operation = operation;
+        }
+
+        @Override
+        public void start(Target.Operation ignored, byte[] key, Completion completion) {
+            try {
+                var unused = operation.apply(next++).whenComplete((answer, failure) -> ended(failure, completion));
+            } catch (RuntimeException thrown) {
+                defect = thrown;
+                ended(thrown, completion);
+            }
+        }
+
+        private void ended(@Nullable Throwable failure, Completion completion) {
+            if (failure != null) {
+                failures.add(failure instanceof CompletionException ? failure.getCause() : failure);
+            }
+            completion.completed(failure == null ? null : "FAILED");
+            room.release();
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -11,7 +11,6 @@ import dev.quorate.sdk.Outcome;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +24,7 @@ final class PacedLoad implements AutoCloseable {
 
     private final QuorateClient client;
     private final Bucket<String> bucket;
-    private final SteadyRate operations = new SteadyRate(MOST_IN_FLIGHT);
+    private final SteadyRate operations;
     private final Queue<String> written = new ConcurrentLinkedQueue<>();
 
     /**
@@ -38,12 +37,13 @@ final class PacedLoad implements AutoCloseable {
                 .requestTimeout(Trial.TIMEOUT)
                 .build();
         bucket = client.bucket(bucketName, Codec.utf8());
-        operations.start(
+        operations = new SteadyRate(
                 rate,
-                Duration.ZERO,
+                MOST_IN_FLIGHT,
                 number -> number % 2 == 0
                         ? write("k" + number / 2)
                         : bucket.getAsync(hasHotKey ? "k0" : "k" + number / 4));
+        operations.start();
     }
 
     private CompletableFuture<?> write(String key) {

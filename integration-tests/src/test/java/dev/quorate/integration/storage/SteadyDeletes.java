@@ -9,14 +9,12 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes new keys at a fixed rate, and deletes each as soon as it is written. It sends in bursts, which cost the least processor time. */
+/** Writes new keys at a fixed rate, and deletes each as soon as it is written. */
 final class SteadyDeletes implements AutoCloseable {
-    private static final Duration BETWEEN_BURSTS = Duration.ofMillis(200);
     private static final String VALUE = "v".repeat(100);
 
     private final QuorateClient client;
@@ -30,8 +28,8 @@ final class SteadyDeletes implements AutoCloseable {
                 .requestTimeout(Trial.TIMEOUT)
                 .build();
         bucket = client.bucket("default", Codec.utf8());
-        operations = new SteadyRate(mostInFlight);
-        operations.start(second -> perSecond, BETWEEN_BURSTS, this::writeAndDelete);
+        operations = new SteadyRate(second -> perSecond, mostInFlight, this::writeAndDelete);
+        operations.start();
     }
 
     private CompletableFuture<?> writeAndDelete(long number) {
