@@ -104,6 +104,7 @@ final class DatacentersIT {
 
             trial.phase("east comes back");
             for (ClusterNode node : east) {
+                node.moveIntoThisJvm();
                 node.start();
             }
             cluster.awaitReady();

@@ -1,10 +1,14 @@
 package dev.quorate.integration.datacenters;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.local.SecretFile;
-import dev.quorate.integration.cluster.SeededNode;
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
@@ -20,42 +24,41 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of docs/operate/datacenters.md and docs/operate/failover.md with TLS, tokens and two event loops. East has one node unless
- * {@code -Dfailover.nodes=3} is set, and west has three.
+ * {@code -Dfailover.nodes=3} is set, and west has three. Only the east that is killed has processes.
  */
-@EnabledOnOs(OS.LINUX)
+@ExtendWith(NodeLogs.class)
 class FailoverIT {
     private static final Path DOCS = Path.of(System.getProperty("repository"), "docs/operate");
     private static final Pattern MACHINE = Pattern.compile("\\b([ew])([123])\\b");
     private static final int EAST_NODES = Integer.getInteger("failover.nodes", 1);
     private static final int KEYS = 200;
+    private static final int INCOMPLETE = 9;
+    private static final String PATIENT = Patience.LIMIT.toSeconds() + "s";
 
     @TempDir
     Path folder;
 
     /** By the letter that the manual's host names begin with. */
-    private final Map<String, List<SeededNode>> sites = new TreeMap<>();
+    private final Map<String, Cluster> sites = new TreeMap<>();
 
     private final Map<String, String> expected = new TreeMap<>();
 
     @AfterEach
-    void killAll() {
-        sites.values().forEach(nodes -> nodes.forEach(SeededNode::kill));
+    void closeAll() {
+        sites.values().forEach(Cluster::close);
     }
 
     @Test
@@ -69,15 +72,17 @@ class FailoverIT {
         Files.write(
                 folder.resolve("carts.zdict"),
                 ZstdDictionary.train(samples, 2048).unsafeArray());
-        start("e", EAST_NODES);
-        start("w", 3);
-        succeeds("-e e1 cluster init --name east --slots 16 --wait " + Patience.LIMIT.toSeconds() + "s");
+        start("e", "east", ClusterPlan.of(EAST_NODES, Trial.SEED));
+        start("w", "west", ClusterPlan.of(3, Trial.SEED).inThisJvm());
+        run("-e e1 cluster init --name east --slots 16");
         succeeds("-e e1 bucket create carts --dictionary carts.zdict");
         String revoked = succeeds("-e e1 user add shop --write carts").out().strip();
 
         runSection("datacenters.md", "## Linked clusters");
         assertThat(succeeds("-e w1 bucket ls").out()).containsPattern("carts +1000 +3 +2 +2 .* yes");
-        assertThat(succeeds("-e e1 link status").out()).contains("users differ: shop");
+        assertThat(PassingFailures.statusOfAllNodes(() -> kvctl("-e e1 link status"))
+                        .out())
+                .contains("users differ: shop");
         runSection("failover.md", "## Prepare");
         String token = succeeds("-e e1 user token shop").out().strip();
         succeeds("-e e1 user token shop --revoke 1");
@@ -85,14 +90,14 @@ class FailoverIT {
         write("e", token, 0, "before");
         restoreInEastAndMendTheLink();
 
-        sites.get("e").forEach(SeededNode::kill);
+        sites.get("e").close();
         assertHoldsAll("w", token);
         assertRefuses("w1", revoked);
         write("w", token, KEYS / 2, "after");
         runSection("failover.md", "## Move the clients");
         String later = succeeds("-e w1 user add till --write carts").out().strip();
 
-        start("e", EAST_NODES);
+        start("e", "new-east", ClusterPlan.of(EAST_NODES, Trial.SEED).inThisJvm());
         runSection("failover.md", "## Bootstrap the lost cluster again");
         assertHoldsAll("e", token);
         assertRefuses("e1", revoked);
@@ -109,28 +114,25 @@ class FailoverIT {
         assertThat(succeeds("-e e1 backup restore backup --bucket carts").err())
                 .contains("the link to west does not carry carts")
                 .doesNotContain("not compressed");
-        assertThat(kvctl("-e e1 link wait").exitCode()).isEqualTo(9);
-        assertThat(statusAt("e1").err()).contains("does not carry the bucket carts");
+        assertThat(kvctl("-e e1 link wait").exitCode()).isEqualTo(INCOMPLETE);
+        // A link opens again after one late answer, and knows no buckets of the other cluster meanwhile.
+        sparingly("the status names the bucket")
+                .untilAsserted(() -> assertThat(statusAt("e1").err()).contains("does not carry the bucket carts"));
         Files.delete(folder.resolve("carts.zdict"));
         runSection("datacenters.md", "### A bucket is not carried");
     }
 
-    private void start(String site, int count) throws IOException {
-        List<SeededNode> nodes = new ArrayList<>();
-        sites.put(site, nodes);
-        while (nodes.size() < count) {
-            nodes.add(new SeededNode(folder));
+    /** Starts nodes that wait for {@code cluster init}. */
+    private void start(String site, String name, ClusterPlan plan) throws IOException {
+        Cluster cluster = Cluster.prepare(folder.resolve(name), plan);
+        sites.put(site, cluster);
+        Files.writeString(cluster.operator().authority(), Files.readString(folder.resolve("ca.pem")));
+        for (ClusterNode node : cluster.nodes()) {
+            node.start();
         }
-        String seeds = nodes.stream().map(node -> node.host).collect(Collectors.joining(","));
-        for (SeededNode node : nodes) {
-            node.start(
-                    Map.of("QUORATE_LOOPS", "2"),
-                    "--ca",
-                    folder.resolve("ca.pem").toString(),
-                    "--seeds",
-                    seeds);
-        }
-        nodes.forEach(node -> node.awaitLine("kvctl cluster init"));
+        sparingly(name + " waits")
+                .untilAsserted(() -> assertThat(cluster.nodes())
+                        .allSatisfy(node -> assertThat(node.logText()).contains("kvctl cluster init")));
     }
 
     private void runSection(String page, String heading) throws IOException {
@@ -141,7 +143,25 @@ class FailoverIT {
                 .filter(line -> line.startsWith("    kvctl "))
                 .toList();
         assertThat(commands).as(heading).isNotEmpty();
-        commands.forEach(line -> succeeds(line.substring("    kvctl ".length())));
+        commands.forEach(line -> run(line.substring("    kvctl ".length())));
+    }
+
+    /** Runs a command of the manual, and goes on waiting where it gives nodes only a few seconds. */
+    private void run(String line) {
+        if (line.contains(" cluster init ")) {
+            succeeds(line + " --wait " + PATIENT);
+            Cluster founded = sites.get(line.substring("-e ".length(), "-e e".length()));
+            founded.awaitReady();
+            sparingly("all nodes serve")
+                    .until(() -> founded.nodes().stream()
+                            .allMatch(node -> node.status().getState().equals("READY")));
+        } else if (line.endsWith(" link wait")) {
+            Ended ended = sparingly("each cluster knows the buckets of the other")
+                    .until(() -> kvctl(line), waited -> waited.exitCode() != INCOMPLETE);
+            assertThat(ended.exitCode()).as("%s", ended).isZero();
+        } else {
+            succeeds(line);
+        }
     }
 
     private Ended statusAt(String machine) {
@@ -158,28 +178,23 @@ class FailoverIT {
 
     private Ended kvctl(String line) {
         String withHosts = MACHINE.matcher(line).replaceAll(name -> {
-            List<SeededNode> nodes = sites.get(name.group(1));
-            return nodes.get((Integer.parseInt(name.group(2)) - 1) % nodes.size()).host;
+            List<ClusterNode> nodes = sites.get(name.group(1)).nodes();
+            ClusterNode node = nodes.get((Integer.parseInt(name.group(2)) - 1) % nodes.size());
+            return line.substring(0, name.start()).contains("--at ")
+                    ? "127.0.0.1:" + node.peerPort()
+                    : node.clientAddress();
         });
         return InProcessKvctl.run(
                 folder,
-                Map.of(
-                        "KVCTL_CA",
-                        "ca.pem",
-                        "KVCTL_TIMEOUT",
-                        Patience.LIMIT.toSeconds() + "s",
-                        "HOME",
-                        folder.toString()),
+                Map.of("KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", PATIENT, "HOME", folder.toString()),
                 withHosts.split(" "));
     }
 
     private QuorateClient client(String site, String token) {
-        return QuorateClient.builder()
-                .seeds(sites.get(site).stream().map(node -> node.host + ":7400").toList())
+        return Starvation.patientClient()
+                .seeds(sites.get(site).seeds())
                 .ca(folder.resolve("ca.crt"))
                 .token(token)
-                .connectTimeout(Trial.TIMEOUT)
-                .requestTimeout(Trial.TIMEOUT)
                 .build();
     }
 
@@ -201,12 +216,13 @@ class FailoverIT {
     private void assertHoldsAll(String site, String token) {
         try (QuorateClient client = client(site, token)) {
             Bucket<String> carts = client.bucket("carts", Codec.utf8());
-            for (int number = 0; number < 2 * KEYS; number++) {
+            Starvation.outlastEach(2 * KEYS, number -> {
                 String key = "k" + number;
-                assertThat(Starvation.outlast(() -> carts.get(key)).toOptional())
-                        .as("%s in %s", key, site)
-                        .isEqualTo(Optional.ofNullable(expected.get(key)));
-            }
+                return carts.getAsync(key)
+                        .thenAccept(found -> assertThat(found.toOptional())
+                                .as("%s in %s", key, site)
+                                .isEqualTo(Optional.ofNullable(expected.get(key))));
+            });
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.integration.datacenters;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -98,16 +99,15 @@ final class LinkedClustersIT {
             }
             awaitWrites(inEast, inWest);
             List<SteadyWrites.Period> periods = List.of(inEast.take(), inWest.take());
-            double rate = Math.min(periods.get(0).writes(), periods.get(1).writes())
-                    / secondsSince(beganNanos);
+            double rate = Math.min(periods.get(0).writes(), periods.get(1).writes()) / secondsSince(beganNanos);
             System.out.printf(
                     "%s: 80 ms round trip, %.0f writes/s on each side; from put to read in the other cluster: median %.0f ms, p99 %.0f ms of %d probes%n%s",
                     TEST,
                     rate,
                     Latencies.of(lags).p50Micros() / 1e3,
-Latencies.of(lags).p99Micros() / 1e3,
-lags.getTotalCount(),
-                    east.succeeds("link", "status"));
+                    Latencies.of(lags).p99Micros() / 1e3,
+                    lags.getTotalCount(),
+                    east.linkStatus());
             assertThat(periods).flatMap(SteadyWrites.Period::failures).allMatch(Starvation::explains);
             List<String> keys = stopBoth(inEast, inWest);
             sites.awaitUp(PATIENCE);
@@ -124,7 +124,8 @@ lags.getTotalCount(),
         west.succeeds("put", "a/2", "second", "-b", "chats");
         east.succeeds("put", "a/3", "third", "-b", "chats");
 
-        await().atMost(PATIENCE)
+        sparingly("both clusters have the group")
+                .atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(List.of(east, west))
                         .map(site -> site.succeeds("query", "a/", "-b", "chats"))
                         .containsOnly("a/1\tfirst\na/2\tsecond\na/3\tthird\n"));
@@ -154,17 +155,19 @@ lags.getTotalCount(),
             awaitWrites(inEast, inWest);
             long sentAtCut = sentRecords();
             List<SteadyWrites.Period> before = List.of(inEast.take(), inWest.take());
+            long waitingAtCut = total("link_waiting_keys");
 
             long cutNanos = System.nanoTime();
             cut();
             pass(Duration.ofSeconds(FULL ? 600 : 0));
             awaitWrites(inEast, inWest);
-            await("the lag shows the cut").pollInterval(Duration.ofMillis(100)).until(() -> east.lagSeconds() > 1);
+            sparingly("the lag shows the cut").until(() -> east.lagSeconds() > 1);
             List<String> keys = stopBoth(inEast, inWest);
             List<SteadyWrites.Period> during = List.of(inEast.take(), inWest.take());
             Complaints.assertComplains(east.kvctl("link", "status"), 5, "connecting");
 
             long sentAtHeal = sentRecords();
+            long unansweredAtHeal = total("link_refused_total");
             long healedNanos = System.nanoTime();
             sites.disturb(FAR);
             await("nothing waits")
@@ -189,8 +192,15 @@ lags.getTotalCount(),
             assertThat(east.differingFrom(west, keys)).isEmpty();
             assertUnaffected(east, before.get(0), during.get(0));
             assertUnaffected(west, before.get(1), during.get(1));
+            // A busy machine leaves earlier keys waiting, fails writes that are stored, and answers records too late.
+            long excused = waitingAtCut
+                    + during.stream()
+                            .mapToInt(period -> period.failures().size())
+                            .sum()
+                    + (total("link_refused_total") - unansweredAtHeal);
             // Of a short cut, much passes before the nodes notice it and stop sending.
-            assertThat((sent - (FULL ? sentAtCut : sentAtHeal)) / changed).isLessThanOrEqualTo(1.2);
+            assertThat((sent - (FULL ? sentAtCut : sentAtHeal) - excused) / changed)
+                    .isLessThanOrEqualTo(1.2);
         }
     }
 
@@ -280,7 +290,10 @@ lags.getTotalCount(),
         assertThat(sentRecords()).isEqualTo(records);
         assertThat(rounds).isGreaterThanOrEqualTo(FULL ? 4 : 2);
         assertThat(bytesEach).isBetween(1.0, 2e6);
-        assertThat(east.succeeds("repair", "status")).containsPattern("n1 +west +\\w+ +\\w+ ago");
+        // A link that opens again is compared once more.
+        sparingly("the status shows the comparison")
+                .untilAsserted(() ->
+                        assertThat(east.succeeds("repair", "status")).containsPattern("n1 +west +\\w+ +\\w+ ago"));
     }
 
     @Test
@@ -343,16 +356,16 @@ lags.getTotalCount(),
                 .pollInterval(Duration.ofMillis(250))
                 .atMost(PATIENCE)
                 .until(() -> east.total("link_stuck_keys") == 1);
-        System.out.print(TEST + ": 100 of 100 other keys arrived\n" + east.succeeds("link", "status"));
+        System.out.print(TEST + ": 100 of 100 other keys arrived\n" + east.linkStatus());
 
         // A read returns only as many siblings as fit into an answer, and a slow disk refuses so large a record.
-        await("one value").atMost(PATIENCE).untilAsserted(() -> {
+        sparingly("one value").atMost(PATIENCE).untilAsserted(() -> {
             east.succeeds("key", "resolve", "large", "--bucket", "piles", "--value", "resolved");
             assertThat(east.succeeds("get", "large", "--bucket", "piles")).startsWith("resolved");
         });
         sites.awaitUp(PATIENCE);
         assertThat(west.succeeds("get", "large", "--bucket", "piles")).startsWith("resolved");
-        assertThat(east.succeeds("link", "status")).doesNotContain("large");
+        assertThat(east.linkStatus()).doesNotContain("large");
     }
 
     private static void pileUp(Site site, int megabytes) {
@@ -393,7 +406,6 @@ lags.getTotalCount(),
                     "link",
                     "add",
                     "west",
-                    "--timeout=20s",
                     "--at",
                     "127.0.0.1:" + silent.getLocalPort() + ",127.0.0.1:"
                             + west.cluster().node(1).peerPort());

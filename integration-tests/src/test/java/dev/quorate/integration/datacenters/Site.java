@@ -44,6 +44,11 @@ record Site(String name, Cluster cluster) {
                 .said();
     }
 
+    /** A node opens a link again after one late answer, so this waits until the links are connected. */
+    String linkStatus() {
+        return PassingFailures.statusOfAllNodes(() -> kvctl("link", "status")).said();
+    }
+
     /** Replaces the first match in the configuration of each node. */
     Site edit(String regex, String replacement) throws IOException {
         for (ClusterNode node : cluster.nodes()) {

@@ -47,11 +47,12 @@ final class SteadyWrites implements AutoCloseable {
     private CompletableFuture<?> write() {
         int number = random.nextInt(keys);
         String key = (number % SHARED_ONE_IN == 0 ? "shared" : site) + number;
-        return bucket.putAsync(key, "%-100s".formatted(site + System.nanoTime())).thenRun(() -> {
-            keysOfPeriod.add(key);
-            acknowledged.incrementAndGet();
-            written.add(key);
-        });
+        return bucket.putAsync(key, "%-100s".formatted(site + System.nanoTime()))
+                .thenRun(() -> {
+                    keysOfPeriod.add(key);
+                    acknowledged.incrementAndGet();
+                    written.add(key);
+                });
     }
 
     Bucket<String> bucket() {
@@ -67,7 +68,8 @@ final class SteadyWrites implements AutoCloseable {
         Set<String> changed = keysOfPeriod;
         keysOfPeriod = ConcurrentHashMap.newKeySet();
         Histogram nanos = operations.take().service();
-        List<Throwable> failures = operations.failures().stream().skip(failuresTaken).toList();
+        List<Throwable> failures =
+                operations.failures().stream().skip(failuresTaken).toList();
         failuresTaken += failures.size();
         return new Period(nanos.getTotalCount(), Latencies.of(nanos), changed, failures);
     }
