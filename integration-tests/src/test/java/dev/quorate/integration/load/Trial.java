@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
+import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.simulation.check.HistoryChecker;
 import dev.quorate.simulation.check.Violation;
@@ -162,16 +163,14 @@ public final class Trial implements AutoCloseable {
 
     /** @param patience for clusters with much data */
     public void awaitEqual(Duration patience) {
-        await("no hint waits, and no node recovers")
-                .atMost(patience)
-                .pollInterval(Duration.ofMillis(250))
-                .untilAsserted(() -> assertThat(cluster.nodes())
-                        .allSatisfy(node -> assertThat(node.metric("hints"))
-                                .as("hints of %s", node.id())
-                                .isZero())
-                        .allSatisfy(node -> assertThat(node.metric("recovering_slots"))
-                                .as("slots that %s lacks", node.id())
-                                .isZero()));
+        // One node at a time, since each question costs a whole page of metrics.
+        for (ClusterNode node : cluster.nodes()) {
+            for (String metric : List.of("recovering_slots", "hints")) {
+                Polls.sparingly(metric + " of " + node.id())
+                        .atMost(patience)
+                        .untilAsserted(() -> assertThat(node.metric(metric)).isZero());
+            }
+        }
         ClusterNode asked = cluster.node(1);
         Replicas.awaitEqual(asked, load.keys(), patience);
     }
