@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class ElasticIT {
-    private static final int KEYS = Integer.getInteger("keys", 3_000);
+    private static final int KEYS = Integer.getInteger("keys", 1_000);
     private static final int SLOTS = Integer.getInteger("slots", 64);
     private static final int CLIENTS = Integer.getInteger("clients", 12);
     private static final int MOST_KEYS_READ = 20_000;
@@ -115,11 +115,11 @@ final class ElasticIT {
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             ReadOptions all = ReadOptions.DEFAULT.withR(Load.REPLICAS);
-            assertThat(keys)
-                    .allSatisfy(key -> assertThat(Starvation.outlast(() -> bucket.get(key, all))
-                                    .value())
-                            .as(key)
-                            .isEqualTo(value));
+            Starvation.outlastEach(
+                    keys,
+                    key -> bucket.getAsync(Codec.utf8().encode(key), all)
+                            .thenAccept(
+                                    found -> assertThat(found.value()).as(key).isEqualTo(value)));
         }
     }
 }

@@ -228,6 +228,7 @@ class FoundingIT {
         west.start(token, "--seeds", west.host);
         succeeds(seed, "cluster init --nodes 2 --replicas 1 --slots 4 --wait " + PATIENT);
         assertThat(leaver.awaitReady()).as("a founder that is no seed").isEqualTo("n2");
+        seed.awaitReady();
         succeeds(seed, "bucket create carts");
         succeeds(seed, "put k v --bucket carts");
 
@@ -236,7 +237,8 @@ class FoundingIT {
         await().pollInterval(POLL).untilAsserted(() -> assertThat(seed.log()).contains("LEFT"));
         leaver.kill();
         leaver.start(token, "--seeds", seed.host);
-        assertThat(leaver.awaitReady()).isEqualTo("n3");
+        // If the seed answers late, it serves under its former id first.
+        leaver.awaitLine("kvnode n3 ready");
         assertThat(leaver.data().resolve("left-n2/lmdb")).exists();
         succeeds(seed, "cluster commit --wait");
         await().pollInterval(POLL).until(() -> Files.notExists(leaver.data().resolve("left-n2")));
@@ -245,6 +247,7 @@ class FoundingIT {
         String family = succeeds(seed, "cluster family").replace("\n", "\r\n");
         Files.writeString(folder.resolve("east.family"), family, StandardCharsets.UTF_16);
         succeeds(west, "cluster init --like east.family --name west --wait " + PATIENT);
+        west.awaitReady();
         succeeds(west, "link add east --at " + seed.host);
         succeeds(seed, "link add west --at " + west.host);
         await().pollInterval(POLL)

@@ -1,5 +1,6 @@
 package dev.quorate.integration.ring;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
@@ -18,6 +19,8 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.simulation.check.HistoryChecker;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +37,7 @@ final class GrowthIT {
     private static final int CLIENTS = 4;
 
     private static final String VALUE = "v".repeat(100);
+    private static final Set<String> NO_ANSWER = Set.of("not reachable", "connection lost", "no answer in time");
 
     @TempDir
     private Path folder;
@@ -75,6 +79,7 @@ final class GrowthIT {
                 ClusterPlan.of(2, Trial.SEED).withReplicas(1).withPeersProxied().inThisJvm();
         try (Cluster cluster = Cluster.start(folder, byFiles)) {
             List<String> filled = Filling.write("GrowthIT", cluster, 100, VALUE);
+            awaitNoHints(cluster);
             cluster.administer("cluster", "pause");
             cluster.administer("cluster", "replicas", "2");
             cluster.administer("cluster", "commit");
@@ -91,7 +96,7 @@ final class GrowthIT {
             cluster.awaitReady();
             assertThat(cluster.node(1).cluster().getReplicas()).isEqualTo(2);
             assertThat(cluster.kvctl("cluster", "replicas", "1").err()).contains("cannot be lowered");
-            assertThat(Replicas.differing(cluster.node(1), filled)).isEmpty();
+            assertThat(differing(cluster.node(1), filled)).isEmpty();
             cluster.administer("backup", "restore", backup, "--bucket", "default", "--as", "restored");
             cluster.administer("get", filled.get(0), "--bucket", "restored", "--r", "2");
             assertThat(cluster.nodes())
@@ -100,6 +105,7 @@ final class GrowthIT {
 
             cluster.createBucket("carts", "--n", "1");
             cluster.administer("put", "cart", "book", "--bucket", "carts");
+            awaitNoHints(cluster);
             cluster.administer("bucket", "set", "carts", "--n", "2");
             cluster.administer("cluster", "commit", "--wait");
             for (ClusterNode node : cluster.nodes()) {
@@ -110,6 +116,19 @@ final class GrowthIT {
             }
             cluster.administer("get", "cart", "--bucket", "carts", "--r", "2");
         }
+    }
+
+    /** A fallback takes a write while the only owner is late. */
+    private static void awaitNoHints(Cluster cluster) {
+        sparingly("the owners have all writes").until(() -> cluster.sum("hints") == 0);
+    }
+
+    /** Asks again only while an owner does not answer, since anti-entropy would mend a wrong copy in the end. */
+    private static Map<String, List<String>> differing(ClusterNode asked, List<String> keys) {
+        return sparingly("all owners answer")
+                .until(
+                        () -> Replicas.differing(asked, keys),
+                        found -> found.values().stream().flatMap(List::stream).noneMatch(NO_ANSWER::contains));
     }
 
     private static void assertAllAreThere(Cluster cluster, List<String> keys) {

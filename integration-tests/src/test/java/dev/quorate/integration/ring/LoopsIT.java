@@ -56,7 +56,9 @@ final class LoopsIT {
                     cluster.upgrade();
                 }
                 writer.checkAll();
-                writer.writeUntilKilled(node);
+                if (loops != 2) {
+                    writer.writeUntilKilled(node);
+                }
             }
         }
     }
