@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.local.LinkedFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -88,6 +89,53 @@ class DevCommandsTest {
         assertThat(cluster.file().nodes())
                 .hasSize(2)
                 .allSatisfy(node -> assertThat(files.readConfiguration(node)).contains("maxRecord: \"1MiB\""));
+    }
+
+    @Test
+    void aClusterKeepsToItsFirstPortWhenItGrows() throws IOException {
+        assertThat(kvctl("dev", "up", "--port", "80").err()).contains("--port must be 1024 to 31990, not 80");
+        int first = FreePorts.firstOf(30);
+        upWithNodesThatEnd("--nodes", "2", "--port", Integer.toString(first));
+        assertThat(kvctl("dev", "up", "--port", "7400").err()).contains("was created without --port 7400");
+        upWithNodesThatEnd("--port", Integer.toString(first));
+        upWithNodesThatEnd();
+        ClusterFolder files = new ClusterFolder(folder.resolve(".quorate/dev"));
+        LocalCluster cluster =
+                LocalCluster.existing(files, files.read().orElseThrow(), folder.resolve("kvnode"), line -> {});
+
+        cluster.prepare(3, "256m", "rack1", "1");
+
+        assertThat(cluster.file().nodes())
+                .extracting(ClusterFile.Node::clientPort)
+                .containsExactly(first, first + 10, first + 20);
+        kvctl("dev", "down", "--wipe");
+        assertThat(files.root()).doesNotExist();
+    }
+
+    @Test
+    void linkedClustersAndTheirProxyShareTheFirstPort() throws IOException {
+        int first = FreePorts.firstOf(30);
+        nodeIs("exit 1");
+        kvctl("dev", "up", "--clusters", "east,west", "--nodes", "1", "--port", Integer.toString(first));
+
+        ClusterFolder top = new ClusterFolder(folder.resolve(".quorate/dev"));
+        assertThat(top.linked("east").read().orElseThrow().nodes().get(0).clientPort())
+                .isEqualTo(first);
+        assertThat(LinkedFile.read(top).orElseThrow().proxy().links())
+                .allSatisfy(link -> assertThat(link.port()).isBetween(first, first + 19));
+    }
+
+    @Test
+    void aTemporaryClusterLeavesTheUsualPortsAloneWhenItGrows() throws IOException {
+        LocalCluster cluster = LocalCluster.create(
+                new ClusterFolder(folder.resolve("temporary")),
+                new LocalCluster.Shape(1, "64m", true),
+                folder.resolve("kvnode"),
+                line -> {});
+        int founder = cluster.file().nodes().get(0).clientPort();
+
+        assertThat(cluster.prepare(2, "64m", "rack1", "1").clientPort()).isGreaterThan(founder);
+        assertThat(cluster.file().proxy().orElseThrow().links()).hasSize(2).allMatch(link -> link.port() > founder);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import java.util.Optional;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Option;
             "  kvctl dev up --redis",
             "  kvctl dev up --from-snapshot /backup/friday --dir /tmp/friday",
             "  kvctl dev up --autoscale --most 6 --capacity 1000",
-            "  kvctl dev up --nodes 5 --dir /tmp/five",
+            "  kvctl dev up --nodes 5 --dir /tmp/five --port 9400",
             "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
             "  kvctl dev up --clusters east,west   then: kvctl put a b --cluster east"
         })
@@ -82,6 +83,12 @@ public final class DevUpCommand extends DevCommand {
             paramLabel = "SIZE",
             description = "Java heap of each node of a new cluster. Default: ${DEFAULT-VALUE}.")
     private String heap = "256m";
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "First port of a new cluster. Its nodes and proxies take free ports from there on. Default: 7400.")
+    private @Nullable Integer port;
 
     @Option(
             names = "--proxied",
@@ -135,6 +142,9 @@ public final class DevUpCommand extends DevCommand {
         if (nodes != null && (nodes < 1 || nodes > MOST_NODES)) {
             throw CommandFailure.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
+        require(
+                port == null || (port >= FreePorts.LEAST_FIRST && port <= FreePorts.MOST_FIRST),
+                "--port must be " + FreePorts.LEAST_FIRST + " to " + FreePorts.MOST_FIRST + ", not " + port);
         checkHeap(heap);
         readBuckets();
         checkNames();
@@ -150,6 +160,7 @@ public final class DevUpCommand extends DevCommand {
         }
         // If another 'dev up' runs, it does the work of this one.
         try (ClusterFolder.Lock ignored = top().lock(patience, this::sayWaiting)) {
+            settleFirstPort();
             if (secure) {
                 requireAuthority();
             }
@@ -163,6 +174,15 @@ public final class DevUpCommand extends DevCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    private void settleFirstPort() throws IOException {
+        if (!top().holdsCluster() && linked().isEmpty()) {
+            top().setFirstPort(Optional.ofNullable(port));
+        } else if (port != null && !port.equals(top().firstPort().orElse(FreePorts.USUAL_FIRST))) {
+            throw CommandFailure.precondition(
+                    "the cluster in " + top().root() + " was created without --port " + port, OTHER_CLUSTER);
+        }
     }
 
     private void readBuckets() {
@@ -293,6 +313,9 @@ public final class DevUpCommand extends DevCommand {
             ClusterFolder folder = top().linked(name);
             say("cluster " + name);
             try (ClusterFolder.Lock ignored = folder.lock(patience, this::sayWaiting)) {
+                if (!earlier.contains(name)) {
+                    folder.setFirstPort(top().firstPort());
+                }
                 LocalCluster cluster = start(folder, () -> clusters.nextConfiguration(name, buckets));
                 if (!earlier.contains(name)) {
                     copyBuckets(clusters, earlier, cluster);

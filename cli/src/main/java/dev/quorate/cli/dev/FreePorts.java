@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -15,74 +16,116 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 
 /**
- * Ports for new nodes: ten apart from 7400 on, so that they are easy to remember, without those in use. All are below the range
- * that the system uses for outgoing connections, or a client could take the port of a node that is down.
+ * Ports for the nodes and proxies of a local cluster, without those in use. Nodes are ten apart, so that their ports are easy to remember. All are below the
+ * range that the system uses for outgoing connections, or a client could take the port of a node that is down.
  */
 final class FreePorts {
-    private static final int FIRST = 7400;
-    private static final int FIRST_PROXIED = 8400;
-    private static final int FIRST_BETWEEN_CLUSTERS = 10_400;
-    private static final int FIRST_TEMPORARY = 10_600;
-    private static final int TEMPORARY_STARTS = 300;
+    static final int USUAL_FIRST = 7400;
+    static final int LEAST_FIRST = 1024;
+    static final int MOST_FIRST = 31_990;
+
     /** Three ports, and that of the page. */
-    private static final int TEMPORARY_STEP = 4;
+    static final int OF_A_NODE = 4;
 
     private static final int STEP = 10;
+    private static final int OF_A_PROXY = (STEP - OF_A_NODE) / 2;
+    private static final int FIRST_TEMPORARY = 10_600;
+    private static final int TEMPORARY_STARTS = 300;
     private static final int END_EXCLUSIVE = 32_000;
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
 
-    private FreePorts() {}
+    static final FreePorts USUAL =
+            new FreePorts(new Range(USUAL_FIRST, 1, STEP), Range.from(8400), Range.from(10_400), FreePorts::free);
+
+    private final Range nodes;
+    private final Range betweenNodes;
+    private final Range betweenClusters;
+    private final IntPredicate isFree;
+
+    /** The first {@code width} of every {@code step} ports. */
+    private record Range(int first, int width, int step) {
+        static Range from(int first) {
+            return new Range(first, 1, 1);
+        }
+
+        List<Integer> find(int count, IntPredicate isUsable) {
+            List<Integer> found = new ArrayList<>();
+            for (int port = first; port < END_EXCLUSIVE && found.size() < count; port++) {
+                if ((port - first) % step < width && isUsable.test(port)) {
+                    found.add(port);
+                }
+            }
+            if (found.size() < count) {
+                throw new CommandFailure(
+                        ExitCode.FAILURE,
+                        "no free ports between " + first + " and " + END_EXCLUSIVE,
+                        "create the cluster with a lower --port");
+            }
+            return found;
+        }
+    }
+
+    private FreePorts(Range nodes, Range betweenNodes, Range betweenClusters, IntPredicate isFree) {
+        this.nodes = nodes;
+        this.betweenNodes = betweenNodes;
+        this.betweenClusters = betweenClusters;
+        this.isFree = isFree;
+    }
+
+    static FreePorts of(ClusterFolder folder) throws IOException {
+        return folder.firstPort().map(FreePorts::beginningAt).orElse(USUAL);
+    }
+
+    /** The proxies take the ports between those of the nodes, so that the whole cluster needs one short range. */
+    static FreePorts beginningAt(int first) {
+        return new FreePorts(
+                new Range(first, 1, STEP),
+                new Range(first + OF_A_NODE, OF_A_PROXY, STEP),
+                new Range(first + OF_A_NODE + OF_A_PROXY, OF_A_PROXY, STEP),
+                FreePorts::free);
+    }
+
+    /** @param taken ports of nodes and proxies that may be down now */
+    FreePorts beside(Set<Integer> taken) {
+        return where(port -> !taken.contains(port) && isFree.test(port));
+    }
+
+    FreePorts where(IntPredicate free) {
+        return new FreePorts(nodes, betweenNodes, betweenClusters, free);
+    }
 
     /** @return for each node, the first of three consecutive free ports */
-    static List<Integer> triples(int nodes) {
-        return triples(nodes, FreePorts::free);
+    List<Integer> triples(int count) {
+        return nodes.find(count, this::beginsTriple);
+    }
+
+    int triple() {
+        return triples(1).get(0);
     }
 
     /** Away from the ports of clusters that are only stopped, and from a random start, so that commands which begin together rarely take the same. */
-    static List<Integer> temporaryTriples(int nodes) {
-        int first =
-                FIRST_TEMPORARY + TEMPORARY_STEP * ThreadLocalRandom.current().nextInt(TEMPORARY_STARTS);
-        return find(nodes, first, TEMPORARY_STEP, port -> free(port) && free(port + 1) && free(port + 2));
+    static List<Integer> temporaryTriples(int count) {
+        int first = FIRST_TEMPORARY + OF_A_NODE * ThreadLocalRandom.current().nextInt(TEMPORARY_STARTS);
+        return new Range(first, 1, OF_A_NODE).find(count, USUAL::beginsTriple);
     }
 
-    /** @param taken ports of nodes that may be down now */
-    static int tripleBeside(Set<Integer> taken) {
-        return triples(1, port -> !taken.contains(port) && free(port)).get(0);
+    private boolean beginsTriple(int port) {
+        return isFree.test(port) && isFree.test(port + 1) && isFree.test(port + 2);
     }
 
-    static List<Integer> triples(int nodes, IntPredicate free) {
-        return find(nodes, FIRST, STEP, port -> free.test(port) && free.test(port + 1) && free.test(port + 2));
-    }
-
-    /** For a link of a proxy: far from the ports of nodes, which leaves room for more nodes. */
-    static int singleBeside(Set<Integer> taken) {
-        return find(1, FIRST_PROXIED, 1, port -> !taken.contains(port) && free(port))
-                .get(0);
+    /** For a link of the proxy within a cluster. It leaves room for more nodes. */
+    int betweenNodes() {
+        return betweenNodes.find(1, isFree).get(0);
     }
 
     /** For the proxy between clusters: apart from the proxies within them. */
-    static int betweenClusters(Set<Integer> taken) {
-        return find(1, FIRST_BETWEEN_CLUSTERS, 1, port -> !taken.contains(port) && free(port))
-                .get(0);
+    int betweenClusters() {
+        return betweenClusters.find(1, isFree).get(0);
     }
 
     /** The first free port from this one on. */
     static int from(int first) {
-        return find(1, first, 1, FreePorts::free).get(0);
-    }
-
-    private static List<Integer> find(int ports, int first, int step, IntPredicate free) {
-        List<Integer> found = new ArrayList<>();
-        for (int port = first; port < END_EXCLUSIVE && found.size() < ports; port += step) {
-            if (free.test(port)) {
-                found.add(port);
-            }
-        }
-        if (found.size() < ports) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE, "no free ports between " + first + " and " + END_EXCLUSIVE, null);
-        }
-        return found;
+        return Range.from(first).find(1, FreePorts::free).get(0);
     }
 
     /** On macOS, a server may bind the loopback address beside one that has the same port on all addresses, and would take its clients. */

@@ -37,7 +37,7 @@ final class LinkProxy {
     }
 
     /** Gives each direction of each pair of nodes a link, and drops all other links. It starts nothing, and leaves a cluster without a proxy as it is. */
-    static ClusterFile linked(ClusterFile cluster) {
+    ClusterFile linked(ClusterFile cluster) throws IOException {
         ClusterFile.Proxy proxy = cluster.proxy().orElse(null);
         if (proxy == null) {
             return cluster;
@@ -46,12 +46,13 @@ final class LinkProxy {
         proxy.links().forEach(link -> ports.put(direction(link), link.port()));
         Set<Integer> taken = new TreeSet<>(ports.values());
         cluster.nodes().forEach(node -> taken.addAll(Relocation.ports(node)));
+        FreePorts free = FreePorts.of(folder);
         List<ClusterFile.ProxiedLink> links = new ArrayList<>();
         for (ClusterFile.Node from : cluster.nodes()) {
             for (ClusterFile.Node to : cluster.nodes()) {
                 if (from.number() != to.number()) {
                     int port = ports.computeIfAbsent(
-                            new Direction(from.number(), to.number()), unlinked -> FreePorts.singleBeside(taken));
+                            new Direction(from.number(), to.number()), unlinked -> free.beside(taken).betweenNodes());
                     taken.add(port);
                     links.add(new ClusterFile.ProxiedLink(from.number(), to.number(), port));
                 }

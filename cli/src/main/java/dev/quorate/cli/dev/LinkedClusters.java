@@ -35,7 +35,7 @@ final class LinkedClusters implements ProxiedNetwork {
         for (int from = 1; from <= names.size(); from++) {
             for (int to = 1; to <= names.size(); to++) {
                 for (int i = 0; from != to && i < ADDRESSES; i++) {
-                    links.add(withFreePort(from, to, taken));
+                    links.add(withFreePort(folder, from, to, taken));
                 }
             }
         }
@@ -44,8 +44,8 @@ final class LinkedClusters implements ProxiedNetwork {
         return new LinkedClusters(folder, file);
     }
 
-    private static ClusterFile.ProxiedLink withFreePort(int from, int to, Set<Integer> taken) {
-        int port = FreePorts.betweenClusters(taken);
+    private static ClusterFile.ProxiedLink withFreePort(ClusterFolder folder, int from, int to, Set<Integer> taken) throws IOException {
+        int port = FreePorts.of(folder).beside(taken).betweenClusters();
         taken.add(port);
         return new ClusterFile.ProxiedLink(from, to, port);
     }
@@ -103,7 +103,7 @@ final class LinkedClusters implements ProxiedNetwork {
                 .collect(Collectors.toCollection(TreeSet::new));
         List<ClusterFile.ProxiedLink> links = new ArrayList<>();
         for (ClusterFile.ProxiedLink link : proxy().links()) {
-            links.add(FreePorts.free(link.port()) ? link : withFreePort(link.from(), link.to(), taken));
+            links.add(FreePorts.free(link.port()) ? link : withFreePort(folder, link.from(), link.to(), taken));
         }
         save(file.founded(), new ClusterFile.Proxy(links, null));
         save(file.founded(), proxy().with(new LinkProxy(folder).start()));

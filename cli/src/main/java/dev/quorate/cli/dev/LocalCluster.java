@@ -96,6 +96,9 @@ public final class LocalCluster implements ProxiedNetwork {
     public static LocalCluster create(ClusterFolder folder, Shape shape, Path launcher, Consumer<String> progress)
             throws IOException {
         List<Integer> ports = FreePorts.temporaryTriples(shape.nodes());
+        folder.create();
+        // For its proxy, and for nodes that are added.
+        folder.setFirstPort(Optional.of(ports.get(ports.size() - 1) + FreePorts.OF_A_NODE));
         return create(folder, shape, ports, NodeConfiguration.single(shape.buckets()), launcher, progress);
     }
 
@@ -106,7 +109,7 @@ public final class LocalCluster implements ProxiedNetwork {
             Path launcher,
             Consumer<String> progress)
             throws IOException {
-        return create(folder, shape, FreePorts.triples(shape.nodes()), configuration, launcher, progress);
+        return create(folder, shape, FreePorts.of(folder).triples(shape.nodes()), configuration, launcher, progress);
     }
 
     /**
@@ -137,7 +140,7 @@ public final class LocalCluster implements ProxiedNetwork {
         int replicas = Math.min(nodes, MOST_REPLICAS);
         Optional<ClusterFile.Proxy> proxy =
                 shape.proxied() ? Optional.of(new ClusterFile.Proxy(List.of(), null)) : Optional.empty();
-        ClusterFile cluster = LinkProxy.linked(new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy));
+        ClusterFile cluster = new LinkProxy(folder).linked(new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy));
 
         folder.create();
         folder.forgetCluster();
@@ -175,9 +178,9 @@ public final class LocalCluster implements ProxiedNetwork {
         }
         Set<Integer> taken = new TreeSet<>();
         cluster.nodes().forEach(node -> taken.addAll(List.of(node.clientPort(), node.peerPort(), node.adminPort())));
-        int port = FreePorts.tripleBeside(taken);
+        int port = FreePorts.of(folder).beside(taken).triple();
         ClusterFile.Node added = new ClusterFile.Node(number, port, port + 1, port + 2, heap, null);
-        ClusterFile larger = LinkProxy.linked(cluster.plus(added));
+        ClusterFile larger = new LinkProxy(folder).linked(cluster.plus(added));
         folder.createNodeFolder(added);
         folder.writeSecret(
                 folder.configuration(added),
@@ -204,7 +207,7 @@ public final class LocalCluster implements ProxiedNetwork {
         stop(List.of(cluster.node(node.id()).orElse(node)));
         // The entry last: if this command is killed, the next one finds what is left.
         folder.removeNode(node);
-        cluster = LinkProxy.linked(cluster.without(node));
+        cluster = new LinkProxy(folder).linked(cluster.without(node));
         folder.write(cluster);
         updateLinks();
     }
@@ -298,7 +301,7 @@ public final class LocalCluster implements ProxiedNetwork {
     /** Replaces ports that are taken, and starts the proxy if the cluster has one. */
     private void connect(List<ClusterFile.Node> down) throws IOException, InterruptedException {
         ClusterFile before = cluster;
-        cluster = LinkProxy.linked(new Relocation(folder, progress).settle(cluster, down));
+        cluster = new LinkProxy(folder).linked(new Relocation(folder, progress).settle(cluster, down));
         // The proxy of an earlier release, whose nodes have no routes, reads its links only when it starts.
         boolean earlierRelease =
                 cluster.nodes().stream().map(folder::proxiedPeers).noneMatch(Files::exists);

@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +51,7 @@ public final class LocalRestore {
     private final SnapshotParts parts;
     private final Path launcher;
     private final Consumer<String> progress;
-    private IntFunction<List<Integer>> freePorts = FreePorts::triples;
+    private boolean temporary;
 
     LocalRestore(ClusterFolder folder, SnapshotParts parts, Path launcher, Consumer<String> progress) {
         this.folder = folder;
@@ -66,7 +65,7 @@ public final class LocalRestore {
             ClusterFolder folder, SnapshotParts parts, String heap, Path launcher, Consumer<String> progress)
             throws IOException, InterruptedException {
         LocalRestore restore = new LocalRestore(folder, parts, launcher, progress);
-        restore.freePorts = FreePorts::temporaryTriples;
+        restore.temporary = true;
         restore.run(heap, false);
     }
 
@@ -145,7 +144,7 @@ public final class LocalRestore {
 
     private ClusterFile create(String heap) throws IOException {
         List<SnapshotMember> members = parts.common().getMembersList();
-        Iterator<Integer> ports = freePorts.apply(members.size()).iterator();
+        Iterator<Integer> ports = (temporary ? FreePorts.temporaryTriples(members.size()) : FreePorts.of(folder).triples(members.size())).iterator();
         Map<String, ClusterFile.Node> nodes = new LinkedHashMap<>();
         for (SnapshotMember member : members) {
             int port = ports.next();

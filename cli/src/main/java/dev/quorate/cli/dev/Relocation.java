@@ -67,7 +67,7 @@ final class Relocation {
             Optional<Integer> taken =
                     ports(node).stream().filter(port -> !FreePorts.free(port)).findFirst();
             if (original.isPresent() || taken.isPresent()) {
-                int first = FreePorts.tripleBeside(used);
+                int first = FreePorts.of(folder).beside(used).triple();
                 for (int port : ports(node)) {
                     int other = first + port - node.clientPort();
                     used.add(other);
@@ -83,7 +83,7 @@ final class Relocation {
         }
         for (ClusterFile.ProxiedLink link : idleLinks(now)) {
             if (original.isPresent() || !FreePorts.free(link.port())) {
-                int other = FreePorts.singleBeside(used);
+                int other = FreePorts.of(folder).beside(used).betweenNodes();
                 used.add(other);
                 journal.addProperty(Integer.toString(link.port()), other);
             }

@@ -172,6 +172,31 @@ public final class ClusterFolder {
         return root.resolve("ports.json");
     }
 
+    /** The port from which on the cluster takes its ports; empty for the usual ones. */
+    public Optional<Integer> firstPort() throws IOException {
+        if (!Files.exists(firstPortFile())) {
+            return Optional.empty();
+        }
+        String text = Files.readString(firstPortFile(), StandardCharsets.ISO_8859_1).strip();
+        if (!text.matches("[1-9][0-9]{0,4}")) {
+            throw CommandFailure.precondition(
+                    firstPortFile() + " does not hold a port", "write a port into it, or delete it for the usual ports");
+        }
+        return Optional.of(Integer.valueOf(text));
+    }
+
+    public void setFirstPort(Optional<Integer> port) throws IOException {
+        if (port.isPresent()) {
+            replace(firstPortFile(), port.get() + "\n");
+        } else {
+            delete(firstPortFile());
+        }
+    }
+
+    private Path firstPortFile() {
+        return root.resolve("first-port");
+    }
+
     /** The plan of 'dev up --from-snapshot', until all nodes have their data. */
     public Path restorePlan() {
         return root.resolve("restoring.json");
@@ -491,6 +516,7 @@ public final class ClusterFolder {
                 faults(),
                 faultsInForce(),
                 relocation(),
+                firstPortFile(),
                 proxyLog(),
                 autoscaler(),
                 autoscalerLog(),

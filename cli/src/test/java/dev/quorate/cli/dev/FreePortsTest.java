@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,12 +16,22 @@ import org.junit.jupiter.api.Test;
 class FreePortsTest {
     @Test
     void portsAreTenApart() {
-        assertThat(FreePorts.triples(3, port -> true)).containsExactly(7400, 7410, 7420);
+        assertThat(FreePorts.USUAL.where(port -> true).triples(3)).containsExactly(7400, 7410, 7420);
     }
 
     @Test
     void anyTakenPortOfAThreeMovesThemOn() {
-        assertThat(FreePorts.triples(3, port -> port != 7402 && port != 7421)).containsExactly(7410, 7430, 7440);
+        assertThat(FreePorts.USUAL.where(port -> port != 7402 && port != 7421).triples(3)).containsExactly(7410, 7430, 7440);
+    }
+
+    @Test
+    void fromAChosenPortOnTheProxiesLieBetweenTheNodes() {
+        FreePorts ports = FreePorts.beginningAt(9001).where(port -> true);
+        assertThat(ports.triples(2)).containsExactly(9001, 9011);
+        assertThat(ports.betweenNodes()).isEqualTo(9005);
+        assertThat(ports.beside(Set.of(9005, 9006, 9007)).betweenNodes()).isEqualTo(9015);
+        assertThat(ports.betweenClusters()).isEqualTo(9008);
+        assertThat(ports.beside(Set.of(9008, 9009, 9010)).betweenClusters()).isEqualTo(9018);
     }
 
     @Test
@@ -37,6 +48,6 @@ class FreePortsTest {
 
     @Test
     void noneFreeIsAnError() {
-        assertThatThrownBy(() -> FreePorts.triples(1, port -> false)).isInstanceOf(CommandFailure.class);
+        assertThatThrownBy(() -> FreePorts.USUAL.where(port -> false).triple()).isInstanceOf(CommandFailure.class);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.integration.dev;
 
+import dev.quorate.integration.process.DevPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A project's folder in which {@code kvctl dev} runs. The commands run in this JVM, and the nodes are processes from the class path of the tests. */
+/** A project's folder in which {@code kvctl dev} runs. The commands run in this JVM, and the nodes are processes from the class path of the tests, on ports of their own. */
 record DevFolder(Path path) implements AutoCloseable {
     /** For {@code --wait} and {@code --timeout}. */
     static final String PATIENCE = Patience.LIMIT.toSeconds() + "s";
@@ -58,7 +59,8 @@ record DevFolder(Path path) implements AutoCloseable {
                 "XDG_STATE_HOME",
                 Path.of("target/state").toAbsolutePath().toString());
         String patient = words.matches("dev (up|start)\\b.*") ? words + " --wait " + PATIENCE : words;
-        return InProcessKvctl.run(path, variables, patient.split(" "));
+        String ports = words.startsWith("dev up") && !Files.exists(cluster()) ? " " + DevPorts.ownOption() : "";
+        return InProcessKvctl.run(path, variables, (patient + ports).split(" "));
     }
 
     Ended succeeds(String words) {

@@ -3,7 +3,6 @@ package dev.quorate.integration.dev;
 import static dev.quorate.integration.process.Complaints.assertComplains;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.PassingFailures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,11 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two projects on one machine: a command in one folder never acts on the cluster of the other. */
-@ExtendWith(DevPorts.class)
 final class DevFoldersIT {
     @TempDir
     private Path temporary;
@@ -53,7 +50,7 @@ final class DevFoldersIT {
         shop.succeeds("put owner shop");
         shop.succeeds("dev down");
         blog.succeeds("dev up --nodes 1");
-        // Causes the conflict by hand, since other clusters on this machine may use any port.
+        // Causes the conflict by hand, since each project has ports of its own.
         String taken = address(blog);
         moveTo(shop, taken);
         blog.succeeds("put owner blog");
@@ -100,10 +97,10 @@ final class DevFoldersIT {
     private void moveTo(DevFolder folder, String clientAddress) throws IOException {
         int from = port(address(folder));
         int to = port(clientAddress);
-        for (int i = 0; i < 3 && from != to; i++) {
+        for (int i = 0; i < 3; i++) {
             for (String file : List.of("cluster.json", "n1/kvnode.yaml")) {
                 Path path = folder.cluster().resolve(file);
-                Files.writeString(path, Files.readString(path).replace(":" + (from + i), ":" + (to + i)));
+                Files.writeString(path, Files.readString(path).replaceAll("(Port\":|127\\.0\\.0\\.1:)" + (from + i), "$1" + (to + i)));
             }
         }
     }

@@ -3,7 +3,6 @@ package dev.quorate.integration.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.PassingFailures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,11 +11,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl dev up --clusters}. */
-@ExtendWith(DevPorts.class)
 final class DevLinksIT {
     @TempDir
     private Path folder;

@@ -7,7 +7,6 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Trial;
-import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl dev up --from-snapshot}, for a secured cluster whose members are n1 and n3. */
-@ExtendWith({DevPorts.class, NodeLogs.class})
+@ExtendWith(NodeLogs.class)
 final class DevSnapshotIT {
     @TempDir
     private Path folder;

@@ -3,7 +3,6 @@ package dev.quorate.integration.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.testing.Patience;
@@ -17,11 +16,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page in a real browser, and {@code kvctl top} in a real terminal. Screenshots are left in {@code target}. */
-@ExtendWith(DevPorts.class)
 final class LivePageIT {
     private static final String NAME = "<img src=x onerror=alert(1)> &amp; ü";
     private static final String STATES =

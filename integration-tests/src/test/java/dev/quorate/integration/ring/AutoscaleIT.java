@@ -7,7 +7,6 @@ import com.google.gson.JsonParser;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.load.Trial;
-import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MemberVerdict;
@@ -25,12 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The autoscaler with real nodes. {@code -Dautoscale.full=true} runs all tests; {@code -Dautoscale.slots} and {@code -Dautoscale.minutes} shorten them. */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
-@ExtendWith(DevPorts.class)
 final class AutoscaleIT {
     private static final String FULL = "autoscale.full";
     private static final int SLOTS = Integer.getInteger("autoscale.slots", 1024);

@@ -1,5 +1,6 @@
 package dev.quorate.integration.ring;
 
+import dev.quorate.integration.process.DevPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -63,7 +64,7 @@ final class ScaledFolder implements AutoCloseable {
     /** As a process, because the autoscaler that it starts gets its class path. */
     void up(String options) throws IOException, InterruptedException {
         Programs.Ended ended =
-                Programs.run(command("dev up --wait 3m " + options), environment, folder, Duration.ofMinutes(4));
+                Programs.run(command("dev up --wait 3m " + DevPorts.ownOption() + " " + options), environment, folder, Duration.ofMinutes(4));
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
     }
 
