@@ -17,6 +17,9 @@ import java.util.function.BooleanSupplier;
 
 /** Processes that outlive the command that started them. */
 final class DetachedProcess {
+    /** For a small JVM to start, or for a signal to take effect. It only guards against hangs: on a busy machine, a start can take half a minute. */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
     private static final Duration POLL = Duration.ofMillis(40);
 
     private DetachedProcess() {}
@@ -47,13 +50,6 @@ final class DetachedProcess {
         return command;
     }
 
-    static Process launch(List<String> command, Path directory, Map<String, String> variables, Path log)
-            throws IOException {
-        return builder(command, true, directory, variables, log)
-                .redirectInput(Path.of("/dev/null").toFile())
-                .start();
-    }
-
     /**
      * The program begins only when its process is recorded. If this command fails or is killed before, the process reads the end of its input and ends: no
      * later command could find it.
@@ -70,7 +66,9 @@ final class DetachedProcess {
             throws IOException {
         List<String> gated = new ArrayList<>(List.of("sh", "-c", "read -r go && exec \"$@\" </dev/null", "sh"));
         gated.addAll(command);
-        Process process = builder(gated, detached, directory, variables, log).start();
+        Process process = builder(gated, detached, directory, variables)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
         try (OutputStream gate = process.getOutputStream()) {
             ProcessIdentity identity = ProcessIdentity.of(process.pid())
                     .orElseThrow(() -> new CommandFailure(ExitCode.FAILURE, "sh ended at once", "see " + log));
@@ -83,12 +81,6 @@ final class DetachedProcess {
     /** A program in the session of this command, which reads all its output. */
     static Process attached(List<String> command, Path directory, Map<String, String> variables) throws IOException {
         return builder(command, false, directory, variables).start();
-    }
-
-    private static ProcessBuilder builder(
-            List<String> command, boolean detached, Path directory, Map<String, String> variables, Path log) {
-        return builder(command, detached, directory, variables)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     }
 
     private static ProcessBuilder builder(
@@ -133,6 +125,17 @@ final class DetachedProcess {
     static void pause(ProcessIdentity process, Duration patience) throws IOException, InterruptedException {
         signal("STOP", process);
         await(() -> process.paused().orElse(true), patience);
+    }
+
+    /** Returns when the process has ended, so that it holds no port or lock, and writes no file any more. */
+    static void kill(ProcessIdentity process) throws IOException, InterruptedException {
+        signal("KILL", process);
+        if (!awaitEnd(process, PATIENCE)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "process " + process.pid() + " did not end within " + PATIENCE.toSeconds() + " s after SIGKILL",
+                    "inspect it with ps");
+        }
     }
 
     static boolean awaitEnd(ProcessIdentity process, Duration patience) throws InterruptedException {

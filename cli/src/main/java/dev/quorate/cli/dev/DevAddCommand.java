@@ -124,7 +124,7 @@ public final class DevAddCommand extends DevCommand {
             }
             throw failure;
         }
-        String name = new NodeProbe(folder(), cluster.file(), NodeProbe.PATIENCE).name(node);
+        String name = new NodeProbe(folder(), cluster.file(), options().timeout()).name(node);
         if (!name.equals(node.id())) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

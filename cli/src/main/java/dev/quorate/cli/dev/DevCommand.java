@@ -30,7 +30,7 @@ abstract class DevCommand extends KvctlCommand {
     static final int MOST_NODES = 16;
 
     /** Longer than the autoscaler takes to stop a node. */
-    private static final Duration AUTOSCALER_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration AUTOSCALER_PATIENCE = LocalCluster.GRACE.multipliedBy(2);
 
     @Option(
             names = {"-d", "--dir"},

@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import picocli.CommandLine.Option;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -19,7 +20,12 @@ import picocli.CommandLine.Command;
             "'kvctl dev resume'."
         })
 final class DevHealCommand extends DevCommand {
-    private static final Duration CATCH_UP = Duration.ofSeconds(30);
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            defaultValue = "30s",
+            description = "Time limit for linked clusters to exchange their writes. Default: ${DEFAULT-VALUE}.")
+    private Duration patience;
 
     @Override
     protected ExitCode run() throws Exception {
@@ -88,7 +94,7 @@ final class DevHealCommand extends DevCommand {
     /** Waits, so that the next read shows the writes of both sides. A long backlog is no failure of this command. */
     private String catchUp(LinkedClusters clusters) throws IOException, InterruptedException {
         try {
-            new Mesh(clusters, options().timeout()).awaitDelivery(CATCH_UP);
+            new Mesh(clusters, options().timeout()).awaitDelivery(patience);
             return "the nodes that run have exchanged their writes";
         } catch (CommandFailure late) {
             return late.text();

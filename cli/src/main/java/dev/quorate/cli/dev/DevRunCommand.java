@@ -163,6 +163,7 @@ final class DevRunCommand extends KvctlCommand {
     /** Reads the folder again, since the command may have restarted or added nodes. A failure here must not hide the command's exit code. */
     private void delete(ClusterFolder folder, Path launcher) throws InterruptedException {
         try {
+            LocalAutoscaler.stop(folder);
             LocalGateway.stop(folder);
             ClusterFile file = folder.read().orElse(null);
             if (file != null) {

@@ -27,7 +27,6 @@ final class LinkProxy {
     static final String PORT_TAKEN = " with a taken port";
 
     private static final int MOST_ATTEMPTS = 5;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(10);
 
     private final ClusterFolder folder;
@@ -88,19 +87,13 @@ final class LinkProxy {
                         .within(proxy.links().stream().map(LinkProxy::direction).toList()));
     }
 
-    /** Starts the proxy, and waits until it listens and has applied the cuts and disturbances of the last one. */
-    ProcessIdentity start() throws IOException, InterruptedException {
+    /** Starts the proxy, and waits until it listens and has applied the cuts and disturbances of the last one. It is recorded first, so that it can be stopped if the wait fails. */
+    void start(DetachedProcess.Recorder recorder) throws IOException, InterruptedException {
         Files.deleteIfExists(folder.faultsInForce());
         List<String> command = new ArrayList<>(DetachedProcess.java("64m", FaultProxyProcess.class.getName()));
         command.add(folder.root().toString());
-        Process started = DetachedProcess.launch(command, folder.root(), Map.of(), folder.proxyLog());
-        ProcessIdentity process = ProcessIdentity.of(started.pid())
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCode.FAILURE,
-                        "the proxy between the nodes ended at once",
-                        "see its log " + folder.proxyLog()));
+        ProcessIdentity process = DetachedProcess.launchRecorded(command, true, folder.root(), Map.of(), folder.proxyLog(), recorder);
         awaitInForce(process, FaultPlan.read(folder).revision());
-        return process;
     }
 
     /** Returns when the proxy has applied the plan. */
@@ -114,14 +107,14 @@ final class LinkProxy {
     }
 
     private void awaitInForce(ProcessIdentity process, long revision) throws IOException, InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + PATIENCE.toNanos();
+        long giveUpAtNanos = System.nanoTime() + DetachedProcess.PATIENCE.toNanos();
         while (!inForce(revision)) {
             boolean ended = !process.alive();
             if (ended || System.nanoTime() > giveUpAtNanos) {
                 throw new CommandFailure(
                         ended ? ExitCode.FAILURE : ExitCode.DEADLINE,
                         "the proxy between the nodes "
-                                + (ended ? "has ended" : "did not respond within " + PATIENCE.toSeconds() + " s"),
+                                + (ended ? "has ended" : "did not respond within " + DetachedProcess.PATIENCE.toSeconds() + " s"),
                         "see its log " + folder.proxyLog());
             }
             Thread.sleep(POLL.toMillis());
@@ -164,8 +157,7 @@ final class LinkProxy {
     void end(ClusterFile.Proxy proxy) throws IOException, InterruptedException {
         ProcessIdentity process = proxy.process();
         if (process != null) {
-            DetachedProcess.signal("KILL", process);
-            DetachedProcess.awaitEnd(process, PATIENCE);
+            DetachedProcess.kill(process);
         }
     }
 }

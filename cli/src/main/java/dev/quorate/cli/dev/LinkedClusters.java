@@ -105,8 +105,7 @@ final class LinkedClusters implements ProxiedNetwork {
         for (ClusterFile.ProxiedLink link : proxy().links()) {
             links.add(FreePorts.free(link.port()) ? link : withFreePort(folder, link.from(), link.to(), taken));
         }
-        save(file.founded(), new ClusterFile.Proxy(links, null));
-        save(file.founded(), proxy().with(new LinkProxy(folder).start()));
+        new LinkProxy(folder).start(process -> save(file.founded(), new ClusterFile.Proxy(links, process)));
     }
 
     void stopProxy() throws IOException, InterruptedException {

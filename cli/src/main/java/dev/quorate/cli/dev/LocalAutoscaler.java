@@ -5,15 +5,12 @@ import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** Starts and stops {@code kvctl autoscale run} for a local cluster. Call with the lock of the folder. */
 final class LocalAutoscaler {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-
     private LocalAutoscaler() {}
 
     /**
@@ -60,8 +57,7 @@ final class LocalAutoscaler {
                 .flatMap(CompanionFile::running)
                 .orElse(null);
         if (process != null) {
-            DetachedProcess.signal("KILL", process);
-            DetachedProcess.awaitEnd(process, PATIENCE);
+            DetachedProcess.kill(process);
         }
         return process != null;
     }

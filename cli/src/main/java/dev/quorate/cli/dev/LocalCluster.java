@@ -32,7 +32,9 @@ public final class LocalCluster implements ProxiedNetwork {
     /** Variable with the folder that holds the launchers, set by the launcher of kvctl. */
     public static final String HOME_VARIABLE = "KVCTL_HOME";
 
-    private static final Duration GRACE = Duration.ofSeconds(10);
+    /** For a node to stop in good order. */
+    static final Duration GRACE = Duration.ofSeconds(30);
+
     /** Another program can take a port between the check and the start of the node. */
     private static final int MOST_ATTEMPTS = 5;
 
@@ -361,10 +363,11 @@ public final class LocalCluster implements ProxiedNetwork {
     private void startProxy() throws IOException, InterruptedException {
         ClusterFile.Proxy proxy = cluster.proxy().orElse(null);
         if (proxy != null && !proxy.alive()) {
-            ProcessIdentity process = new LinkProxy(folder).start();
+            new LinkProxy(folder).start(process -> {
             launched.accept(process.pid());
             cluster = cluster.with(proxy.with(process));
             folder.write(cluster);
+            });
         }
     }
 
@@ -442,9 +445,7 @@ public final class LocalCluster implements ProxiedNetwork {
 
     /** Like a crash: the node flushes nothing and informs no peer. */
     public void kill(ClusterFile.Node node) throws IOException, InterruptedException {
-        ProcessIdentity process = requireProcess(node);
-        DetachedProcess.signal("KILL", process);
-        DetachedProcess.awaitEnd(process, GRACE);
+        DetachedProcess.kill(requireProcess(node));
         faultsOf(node).end();
     }
 
@@ -512,13 +513,7 @@ public final class LocalCluster implements ProxiedNetwork {
             if (!DetachedProcess.awaitEnd(process, Duration.ofNanos(Math.max(1, giveUpAtNanos - System.nanoTime())))) {
                 progress.accept(
                         "process " + process.pid() + " did not stop within " + GRACE.toSeconds() + " s: killing it");
-                DetachedProcess.signal("KILL", process);
-                if (!DetachedProcess.awaitEnd(process, GRACE)) {
-                    throw new CommandFailure(
-                            ExitCode.FAILURE,
-                            "process " + process.pid() + " did not end after SIGKILL",
-                            "inspect it with ps");
-                }
+                DetachedProcess.kill(process);
             }
         }
     }

@@ -162,8 +162,7 @@ final class LocalGateway {
         }
         DetachedProcess.signal("TERM", process);
         if (!DetachedProcess.awaitEnd(process, STOP_PATIENCE)) {
-            DetachedProcess.signal("KILL", process);
-            DetachedProcess.awaitEnd(process, STOP_PATIENCE);
+            DetachedProcess.kill(process);
         }
         return true;
     }

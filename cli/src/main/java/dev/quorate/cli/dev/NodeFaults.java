@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** The slow disk and the repeated pauses of one node of a local cluster. They end with the node's process. */
 final class NodeFaults {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
 
     private final ClusterFolder folder;
     private final ClusterFile.Node node;
@@ -93,7 +93,7 @@ final class NodeFaults {
                 Map.of(),
                 log,
                 started -> new PausesFile(pauses, started).write(folder, node));
-        DetachedProcess.await(() -> !pauser.alive() || hasBegun(log), PATIENCE);
+        DetachedProcess.await(() -> !pauser.alive() || hasBegun(log), DetachedProcess.PATIENCE);
         if (!pauser.alive() || !hasBegun(log)) {
             endPauses();
             throw new CommandFailure(ExitCode.FAILURE, "the pauses of " + node.id() + " did not begin", "see " + log);
@@ -113,9 +113,8 @@ final class NodeFaults {
         PausesFile running = PausesFile.running(folder, node).orElse(null);
         if (running != null) {
             DetachedProcess.signal("TERM", running.pauser());
-            if (!DetachedProcess.awaitEnd(running.pauser(), PATIENCE)) {
-                DetachedProcess.signal("KILL", running.pauser());
-                DetachedProcess.awaitEnd(running.pauser(), PATIENCE);
+            if (!DetachedProcess.awaitEnd(running.pauser(), STOP_PATIENCE)) {
+                DetachedProcess.kill(running.pauser());
             }
         }
         Files.deleteIfExists(folder.pauses(node));

@@ -23,6 +23,12 @@ final class Readiness {
     private static final Duration POLL = Duration.ofMillis(40);
     private static final Duration RECOVERY_PATIENCE = Duration.ofSeconds(10);
 
+    private static final int ANSWERS_IN_THE_TIME_LIMIT = 20;
+    private static final Duration LONGEST_ANSWER = Duration.ofSeconds(10);
+
+    /** A node counts as silent after the time for so many answers. */
+    private static final int MOST_SILENCES = 5;
+
     /** For nodes that may never confirm the time: a slow link keeps them from comparing clocks, or they give no status. */
     private static final Duration CLOCK_PATIENCE = Duration.ofSeconds(10);
 
@@ -43,7 +49,15 @@ final class Readiness {
             Consumer<String> progress,
             long beganNanos,
             Duration patience) {
-        this(folder, cluster, logs, progress, beganNanos, patience, new NodeProbe(folder, cluster, NodeProbe.PATIENCE));
+        this(folder, cluster, logs, progress, beganNanos, patience, new NodeProbe(folder, cluster, forOneAnswer(patience)));
+    }
+
+    /** On a slow machine each answer takes longer too, so more time for the nodes would not help without more time for their answers. */
+    static Duration forOneAnswer(Duration patience) {
+        Duration share = patience.dividedBy(ANSWERS_IN_THE_TIME_LIMIT);
+        return share.compareTo(NodeProbe.PATIENCE) < 0
+                ? NodeProbe.PATIENCE
+                : share.compareTo(LONGEST_ANSWER) > 0 ? LONGEST_ANSWER : share;
     }
 
     Readiness(
@@ -86,6 +100,7 @@ final class Readiness {
      */
     void awaitRecovery(List<ClusterFile.Node> started) throws IOException, InterruptedException {
         long leaveAtNanos = Math.min(giveUpAtNanos, System.nanoTime() + RECOVERY_PATIENCE.toNanos());
+        long silentAtNanos = Math.min(giveUpAtNanos, System.nanoTime() + forOneAnswer(patience).toNanos() * MOST_SILENCES);
         List<ClusterFile.Node> waiting = new ArrayList<>(started);
         while (!waiting.isEmpty()) {
             for (ClusterFile.Node node : started) {
@@ -100,7 +115,7 @@ final class Readiness {
                         progress.accept(node.id() + ": " + status.getStorageProblem());
                     }
                     waiting.remove(node);
-                } else if (System.nanoTime() > leaveAtNanos) {
+                } else if (System.nanoTime() > (status == null ? silentAtNanos : leaveAtNanos)) {
                     String how = status == null
                             ? NodeCondition.silent(node)
                             : node.id() + " takes writes, and " + NodeCondition.progress(status);

@@ -3,7 +3,7 @@ package dev.quorate.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.StartsProcesses;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,14 +24,14 @@ class DetachedProcessTest {
     @ParameterizedTest
     @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
     void aSmallJvmStartsAlthoughAVariableNamesAnotherCollector(String variable, @TempDir Path folder) throws Exception {
-        Path log = folder.resolve("log");
         Map<String, String> environment =
                 new HashMap<>(Map.of("JAVA_TOOL_OPTIONS", "", "JDK_JAVA_OPTIONS", "", "_JAVA_OPTIONS", ""));
         environment.put(variable, "-Dany=thing -XX:+UseG1GC");
 
         List<String> command = DetachedProcess.java("16m", "-version", environment);
-        int exitCode = DetachedProcess.launch(command, folder, environment, log).waitFor();
+        Process process = DetachedProcess.attached(command, folder, environment);
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertThat(exitCode).as(Files.readString(log)).isZero();
+        assertThat(process.waitFor()).as(said).isZero();
     }
 }

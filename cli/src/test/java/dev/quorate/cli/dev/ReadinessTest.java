@@ -48,6 +48,13 @@ class ReadinessTest {
     }
 
     @Test
+    void aLongerTimeLimitAlsoGivesEachAnswerMoreTime() {
+        assertThat(Readiness.forOneAnswer(Duration.ofMillis(1))).hasSeconds(2);
+        assertThat(Readiness.forOneAnswer(Duration.ofMinutes(3))).hasSeconds(9);
+        assertThat(Readiness.forOneAnswer(Duration.ofHours(1))).hasSeconds(10);
+    }
+
+    @Test
     void nodeIsReadyOnlyWhenItKnowsTheTime() throws Exception {
         awaitTime(1, 3);
 
