@@ -179,6 +179,10 @@ abstract class DevCommand extends KvctlCommand {
         plan.getWarningsList().forEach(warning -> say("warning: " + warning));
         say(ClusterChanges.summary(plan));
         ClusterChanges.commitCurrent(admin, plan);
+        awaitMoves(admin, patience);
+    }
+
+    final void awaitMoves(AdminConnection admin, Duration patience) throws InterruptedException {
         MoveProgress progress = new MoveProgress(options());
         progress.await(admin, patience);
         say("all data moved after " + progress.took().toSeconds() + " s");

@@ -1,5 +1,9 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.proto.admin.v1.Member;
+import java.io.IOException;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.local.ClusterFile;
@@ -15,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A node that runs transfers its data itself; a dead one is rebuilt from the other replicas. */
+/** A node that runs transfers its data itself; a dead one is rebuilt from the other replicas. A repeated command goes on where the first one ended. */
 @Command(
         name = "remove",
         description = "Move the data of a node to the other nodes, then stop it and delete its folder.",
@@ -54,40 +58,98 @@ public final class DevRemoveCommand extends DevCommand {
                     .filter(other -> other.number() != node.number())
                     .toList();
             boolean runs = node.alive() && (cluster.faultsOf(node).pauses().isPresent() || !LocalCluster.paused(node));
-            if (!dead && !runs) {
-                throw CommandFailure.precondition(
-                        node.id() + " does not run, so it cannot send its data to the other nodes",
-                        "start it: kvctl dev start " + node.number() + "; or replace it without its data: kvctl dev"
-                                + " remove " + node.number() + " --dead");
+            if (!dead && !runs && others.stream().noneMatch(ClusterFile.Node::alive)) {
+                throw cannotSend(node);
             }
             if (dead) {
                 confirmation.ask(terminal(), node.id() + " is replaced, and its data is deleted without being sent.");
             }
             try (AdminConnection admin = admin(cluster, others)) {
-                if (dead && node.alive()) {
-                    cluster.kill(node);
-                }
-                StagedChange.Builder change = StagedChange.newBuilder().setNode(node.id());
-                ClusterChanges.stage(
-                        admin,
-                        dead
-                                ? change.setReplace(StagedChange.Replace.getDefaultInstance())
-                                        .build()
-                                : change.setLeave(StagedChange.Leave.getDefaultInstance())
-                                        .build());
-                try {
-                    commitAndWait(admin, patience);
-                } catch (CommandFailure failure) {
-                    if (failure.exitCode() == ExitCode.PRECONDITION) {
-                        // Or the change would be part of the next plan.
-                        ClusterChanges.unstage(admin, node.id());
-                    }
-                    throw failure;
+                if (dead) {
+                    replace(admin, cluster, node);
+                } else {
+                    leave(admin, node, runs);
                 }
             }
             cluster.discard(node);
             say(node.id() + " and its folder removed");
         }
         return ExitCode.OK;
+    }
+
+    private void replace(AdminConnection admin, LocalCluster cluster, ClusterFile.Node node)
+            throws IOException, InterruptedException {
+        if (node.alive()) {
+            cluster.kill(node);
+        }
+        if (ClusterChanges.takesPart(member(admin, node))) {
+            carryOut(admin, node, StagedChange.newBuilder().setReplace(StagedChange.Replace.getDefaultInstance()));
+        } else {
+            awaitMoves(admin, patience);
+        }
+    }
+
+    private void leave(AdminConnection admin, ClusterFile.Node node, boolean runs) throws InterruptedException {
+        Member member = member(admin, node);
+        if (member.getStatus() == MemberStatus.MEMBER_STATUS_LEFT) {
+            say(node.id() + " has left the cluster already");
+            return;
+        }
+        if (!runs) {
+            throw cannotSend(node);
+        }
+        if (member.getStatus() != MemberStatus.MEMBER_STATUS_DRAINING) {
+            carryOut(admin, node, StagedChange.newBuilder().setLeave(StagedChange.Leave.getDefaultInstance()));
+        } else if (member.getSlots() > 0 && member.getSlotsLeaving() == 0) {
+            // Its moves were cancelled.
+            commitAndWait(admin, patience);
+        } else {
+            say(node.id() + " is leaving already");
+            awaitMoves(admin, patience);
+        }
+        // The wait also ends if the leave is taken back.
+        requireLeft(member(admin, node));
+    }
+
+    private void carryOut(AdminConnection admin, ClusterFile.Node node, StagedChange.Builder change)
+            throws InterruptedException {
+        ClusterChanges.stage(admin, change.setNode(node.id()).build());
+        try {
+            commitAndWait(admin, patience);
+        } catch (CommandFailure failure) {
+            if (failure.exitCode() == ExitCode.PRECONDITION) {
+                // Or the change would be part of the next plan.
+                ClusterChanges.unstage(admin, node.id());
+            }
+            throw failure;
+        }
+    }
+
+    /** The ring forgets a member some time after it has left, but never uses its number again. A node that has not joined has no status. */
+    private static Member member(AdminConnection admin, ClusterFile.Node node) {
+        GetClusterResponse ring = ClusterChanges.cluster(admin);
+        Member.Builder unlisted = Member.newBuilder().setId(node.id());
+        if (node.number() < ring.getNextNodeNumber()) {
+            unlisted.setStatus(MemberStatus.MEMBER_STATUS_LEFT);
+        }
+        return ring.getMembersList().stream()
+                .filter(member -> member.getId().equals(node.id()))
+                .findFirst()
+                .orElse(unlisted.build());
+    }
+
+    private static void requireLeft(Member member) {
+        if (member.getStatus() != MemberStatus.MEMBER_STATUS_LEFT) {
+            throw CommandFailure.precondition(
+                    member.getId() + " has not left, but is " + ClusterChanges.words(member.getStatus()) + "; nothing was deleted",
+                    "see 'kvctl cluster status', then try again");
+        }
+    }
+
+    private static CommandFailure cannotSend(ClusterFile.Node node) {
+        return CommandFailure.precondition(
+                node.id() + " does not run, so it cannot send its data to the other nodes",
+                "start it: kvctl dev start " + node.number() + "; or replace it without its data: kvctl dev"
+                        + " remove " + node.number() + " --dead");
     }
 }
