@@ -1,8 +1,8 @@
 package dev.quorate.integration.dev;
 
+import dev.quorate.integration.cluster.Polls;
 import static dev.quorate.integration.process.Complaints.assertComplains;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.local.ProcessIdentity;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class DevFaultsIT {
         project.succeeds("put alice book --bucket carts");
 
         project.succeeds("dev partition 1,2 3");
-        await("n3 has noticed")
+        Polls.sparingly("n3 has noticed")
                 .untilAsserted(
                         () -> assertThat(project.kvctl("cluster status -o json").exitCode())
                                 .isEqualTo(5));
@@ -48,7 +48,7 @@ final class DevFaultsIT {
         assertThat(project.kvctl("get hello --r 3 --timeout 30s").exitCode()).isEqualTo(5);
 
         project.succeeds("dev heal");
-        await("all three answer").until(() -> project.kvctl("get hello --r 3").exitCode() == 0);
+        Polls.sparingly("all three answer").until(() -> project.kvctl("get hello --r 3").exitCode() == 0);
 
         project.succeeds("dev disk 2 --stall");
         project.succeeds("dev pause 3 --for 100ms --every 1s");
@@ -57,7 +57,7 @@ final class DevFaultsIT {
                 .isNotZero();
         assertThat(project.kvctl("dev status").err()).contains("n2 has a stalled disk", "n3 has pauses of 100 ms");
         project.succeeds("dev heal");
-        await("all three sync").until(() -> project.kvctl("put healed v --w 3").exitCode() == 0);
+        Polls.sparingly("all three sync").until(() -> project.kvctl("put healed v --w 3").exitCode() == 0);
 
         project.succeeds("dev wipe 2");
         assertThat(project.cluster().resolve("n2/data")).doesNotExist();

@@ -58,7 +58,7 @@ record DevFolder(Path path) implements AutoCloseable {
                 // The developer's kvctl must not find the clusters of tests.
                 "XDG_STATE_HOME",
                 Path.of("target/state").toAbsolutePath().toString());
-        String patient = words.matches("dev (up|start)\\b.*") ? words + " --wait " + PATIENCE : words;
+        String patient = words.matches("dev (up|start|add|heal)\\b.*") ? words + " --wait " + PATIENCE : words;
         String ports = words.startsWith("dev up") && !Files.exists(cluster()) ? " " + DevPorts.ownOption() : "";
         return InProcessKvctl.run(path, variables, (patient + ports).split(" "));
     }

@@ -1,5 +1,6 @@
 package dev.quorate.integration.dev;
 
+import dev.quorate.integration.process.PassingFailures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
@@ -40,7 +41,7 @@ final class DevSnapshotIT {
                     .contains("n3 starts empty", "beginning again", "ca.crt");
             Polls.sparingly("n3 has recovered")
                     .until(() -> project.kvctl("get owner").out().equals("shop\n"));
-            assertThat(project.succeeds("dev status").out())
+            assertThat(PassingFailures.statusOfAllNodes(() -> project.kvctl("dev status")).out())
                     .contains("n1", "n3")
                     .doesNotContain("\nn2");
             assertThat(project.succeeds("user ls").out()).contains("program", "dev");

@@ -1,7 +1,7 @@
 package dev.quorate.integration.dev;
 
+import dev.quorate.integration.cluster.Polls;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -52,7 +52,7 @@ final class LivePageIT {
     }
 
     private void awaitShown(String script, String expected) {
-        await().untilAsserted(() -> assertThat(browser.evaluate(script)).matches(expected));
+        Polls.sparingly(expected).untilAsserted(() -> assertThat(browser.evaluate(script)).matches(expected));
     }
 
     @Test
@@ -68,13 +68,8 @@ final class LivePageIT {
                 .isEqualTo(NAME + 0);
 
         project.succeeds("put \u001b[2J value");
-        for (int i = 0; i < 3; i++) {
-            project.succeeds("get \u001b[2J");
-        }
-        assertThat(project.succeeds("key hot --limit 100 -o json").said()).contains("\"key\":\"\\u001b[2J\"");
-        assertThat(project.succeeds("key hot --limit 100").said())
-                .startsWith("BUCKET")
-                .doesNotContain("\u001b");
+        hotKeys("key hot --limit 100 -o json", "\"key\":\"\\u001b[2J\"");
+        assertThat(hotKeys("key hot --limit 100", "[2J")).startsWith("BUCKET").doesNotContain("\u001b");
 
         project.succeeds("dev add --stage");
         awaitShown(STATES, ".*,n4 JOINING");
@@ -98,6 +93,19 @@ final class LivePageIT {
         awaitShown("document.querySelector('#stale').textContent", "This node does not answer.*");
     }
 
+    /** A key is hot only for some seconds after its use, so it is read until the list shows it. */
+    private String hotKeys(String command, String expected) {
+        return Polls.sparingly("the key is hot")
+                .until(
+                        () -> {
+                            for (int i = 0; i < 3; i++) {
+                                project.succeeds("get \u001b[2J");
+                            }
+                            return project.succeeds(command).said();
+                        },
+                        list -> list.contains(expected));
+    }
+
     private void assertLooksRight() throws IOException {
         String background = "getComputedStyle(document.body).backgroundColor";
         String light = browser.evaluate(background);
@@ -116,7 +124,7 @@ final class LivePageIT {
             browser.press("Tab", 9, "");
         }
         browser.press("Enter", 13, "\r");
-        assertThat(browser.evaluate(STATES)).startsWith("n4 ");
+        awaitShown(STATES, "n4 .*");
     }
 
     private void assertTopShowsTheSame() throws IOException, InterruptedException {

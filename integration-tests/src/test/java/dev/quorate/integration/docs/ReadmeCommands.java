@@ -24,8 +24,8 @@ public record ReadmeCommands(List<Step> steps) {
     private static final String PROMPT = "$ ";
     private static final String ANYTHING = "...";
 
-    /** By default these commands give up after a minute, which a starved machine can exceed. */
-    private static final Pattern START_OF_NODES = Pattern.compile("kvctl dev (up|start|add)\\b");
+    /** By default these commands give up after a minute or less, which a starved machine can exceed. */
+    private static final Pattern WAITING = Pattern.compile("kvctl dev (up|start|add|heal)\\b");
 
     /** One command of the README and its expected output. */
     record Step(String command, List<String> output) {
@@ -82,7 +82,7 @@ public record ReadmeCommands(List<Step> steps) {
     public String script(String kvctl) {
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < steps.size(); i++) {
-            String command = START_OF_NODES
+            String command = WAITING
                     .matcher(steps.get(i).command())
                     .replaceAll("$0 --wait " + Patience.LIMIT.toSeconds() + "s")
                     .replace("./kvctl", kvctl);

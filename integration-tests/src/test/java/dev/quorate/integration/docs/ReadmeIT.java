@@ -1,5 +1,12 @@
 package dev.quorate.integration.docs;
 
+import dev.quorate.integration.process.PassingFailures;
+import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.sdk.PythonEnvironment;
+import dev.quorate.cli.local.ClusterFolder;
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.Quick;
@@ -10,7 +17,6 @@ import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.testing.Patience;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@link ReadmeCommands} in order, in an empty folder, with the launchers and jars of this build. */
 @ExtendWith(DevPorts.class)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ReadmeIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
@@ -74,9 +81,38 @@ final class ReadmeIT {
                 .containsSubsequence("./kvctl dev kill 2", "./kvctl dev start 2", "./kvctl hints wait");
     }
 
-    /** Goes on where the first test has ended, or else begins at the top. */
     @Test
     @Order(2)
+    void theProgramKeepsACartAndReadsAPartitionInOrder(@TempDir Path first) throws Exception {
+        Path python = PythonEnvironment.withSdk(first);
+        if (blocksRun == 0) {
+            runUntil(1);
+        }
+        String readme = Files.readString(REPOSITORY.resolve("README.md"));
+        String section = readme.substring(readme.indexOf("## From a program"), readme.indexOf("## A tour"));
+        for (String command : matches("(?m)^    \\./kvctl (.*)", section)) {
+            Ended created = InProcessKvctl.run(folder, ENVIRONMENT, command.split(" "));
+            assertThat(created.exitCode()).as("%s", created).isZero();
+        }
+        // Another program may have that port.
+        String address = new ClusterFolder(folder.resolve(".quorate/dev")).read().orElseThrow().nodes().get(0).clientAddress();
+        String program = String.join("", matches("(?s)```python\n(.*?)```", section));
+        Files.writeString(first.resolve("cart.py"), program.replace("127.0.0.1:7400", address));
+
+        Ended ended = PassingFailures.outlastProgram(
+                () -> Programs.run(List.of(python.toString(), "cart.py"), Map.of(), first, Patience.LIMIT));
+
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        assertThat(ended.out()).matches(".*book.*\n.*2.*goodbye.*\n.*1.*hello.*\n");
+    }
+
+    private static List<String> matches(String expression, String text) {
+        return Pattern.compile(expression).matcher(text).results().map(found -> found.group(1)).toList();
+    }
+
+    /** Goes on where the tests before have ended, or else begins at the top. */
+    @Test
+    @Order(3)
     void everyOtherCommandDoesWhatTheReadmeShows() throws Exception {
         ClassArchive.makeThoseOfTheLaunchers();
 
@@ -88,7 +124,7 @@ final class ReadmeIT {
         blocksRun = blockExclusive;
 
         Ended shell = Programs.run(
-                List.of("sh", "-c", commands.script("./kvctl")), ENVIRONMENT, folder, Duration.ofMinutes(12));
+                List.of("sh", "-c", commands.script("./kvctl")), ENVIRONMENT, folder, Patience.LIMIT.multipliedBy(8));
 
         assertThat(shell.said()).as("errors of the shell").isEmpty();
         commands.assertOutputsIn(folder);

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * half a second can fail. A command that names its own {@code --timeout} runs once, so that a test can expect such a failure.
  */
 public final class PassingFailures {
-    /** Nothing was written after these. It is an expression for grep too. */
+    /** Nothing was written after these. The expressions are for grep too. */
     private static final String REFUSED = "OVERLOADED|NOT_ENOUGH_REPLICAS_ALIVE";
 
     private static final Pattern REFUSAL = Pattern.compile(REFUSED);
@@ -70,13 +70,16 @@ public final class PassingFailures {
     }
 
     private static boolean isPassing(List<String> words, Ended ended) {
-        Pattern passing = Collections.disjoint(words, ONLY_ONCE) ? REFUSAL_OR_TIMEOUT : REFUSAL;
         return applyTo(words)
                 && ended.exitCode() != 0
-                && passing.matcher(ended.said()).find();
+                && passingFor(words).matcher(ended.said()).find();
     }
 
-    /** The same as lines for a shell, which repeats only refusals. It leaves the last output in the file, and the last exit code in {@code $code}. */
+    private static Pattern passingFor(List<String> words) {
+        return applyTo(words) && Collections.disjoint(words, ONLY_ONCE) ? REFUSAL_OR_TIMEOUT : REFUSAL;
+    }
+
+    /** The same as lines for a shell, which repeats other commands too after a refusal. It leaves the last output in the file, and the last exit code in {@code $code}. */
     public static String outlastInShell(String command, String file) {
         return """
                 for attempt in $(seq %d); do
@@ -85,6 +88,6 @@ public final class PassingFailures {
                     [ $code != 0 ] && grep -qE '%s' %3$s || break
                     sleep 1
                 done
-                """.formatted(Patience.LIMIT.toSeconds(), command, file, REFUSED);
+                """.formatted(Patience.LIMIT.toSeconds(), command, file, passingFor(List.of(command.split(" "))).pattern());
     }
 }

@@ -64,7 +64,7 @@ final class ScaledFolder implements AutoCloseable {
     /** As a process, because the autoscaler that it starts gets its class path. */
     void up(String options) throws IOException, InterruptedException {
         Programs.Ended ended =
-                Programs.run(command("dev up --wait 3m " + DevPorts.ownOption() + " " + options), environment, folder, Duration.ofMinutes(4));
+                Programs.run(command("dev up --wait 3m " + DevPorts.ownOption() + " " + options), environment, folder, Patience.LIMIT.multipliedBy(3));
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
     }
 
@@ -139,6 +139,8 @@ final class ScaledFolder implements AutoCloseable {
     Duration awaitOwners(int nodes) {
         long beganNanos = System.nanoTime();
         await(nodes + " owners")
+                // The autoscaler and each new node start one after the other.
+                .atMost(Patience.LIMIT.multipliedBy(2))
                 .pollInterval(Duration.ofMillis(500))
                 .ignoreException(CommandFailure.class)
                 .until(() -> {

@@ -44,7 +44,7 @@ final class LinkedFormatIT {
     void sendsTheMarkedKeysOfFormat2() throws Exception {
         StorageFormatIT.unpack("2", folder);
         String east = NODE.matcher(up()).results().findFirst().orElseThrow().group(1);
-        kvctl("dev", "heal");
+        kvctl("dev", "heal", "--wait", Patience.LIMIT.toSeconds() + "s");
         for (String cluster : List.of("east", "west")) {
             assertThat(kvctl("get", "cart", "--cluster", cluster)).contains("book", "lamp");
             assertThat(kvctl("get", "before", "--cluster", cluster)).contains("the cut");
@@ -76,7 +76,7 @@ final class LinkedFormatIT {
     private String up() throws IOException, InterruptedException {
         String launcher = Path.of(System.getProperty("repository"), "kvctl").toString();
         List<String> command = List.of(launcher, "dev", "up", "--wait", Patience.LIMIT.toSeconds() + "s");
-        return outOf(Programs.run(command, environment(), folder, Patience.LIMIT.multipliedBy(2)));
+        return outOf(Programs.run(command, environment(), folder, Patience.LIMIT.multipliedBy(3)));
     }
 
     private String kvctl(String... arguments) {
