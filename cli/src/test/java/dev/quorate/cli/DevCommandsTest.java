@@ -1,6 +1,5 @@
 package dev.quorate.cli;
 
-import dev.quorate.cli.local.LinkedFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.testing.FreePorts;
 import java.io.IOException;

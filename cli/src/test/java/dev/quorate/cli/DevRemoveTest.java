@@ -134,13 +134,20 @@ class DevRemoveTest {
     }
 
     private List<ClusterFile.Node> nodes() {
-        return new ClusterFolder(folder.resolve(".quorate/dev")).read().orElseThrow().nodes();
+        return new ClusterFolder(folder.resolve(".quorate/dev"))
+                .read()
+                .orElseThrow()
+                .nodes();
     }
 
     private static GetClusterResponse second(MemberStatus status, int slots, int leaving) {
         return GetClusterResponse.newBuilder()
                 .setNextNodeNumber(3)
-                .addMembers(Member.newBuilder().setId("n2").setStatus(status).setSlots(slots).setSlotsLeaving(leaving))
+                .addMembers(Member.newBuilder()
+                        .setId("n2")
+                        .setStatus(status)
+                        .setSlots(slots)
+                        .setSlotsLeaving(leaving))
                 .build();
     }
 

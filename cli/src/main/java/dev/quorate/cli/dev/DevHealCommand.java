@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import picocli.CommandLine.Option;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Ends the faults of connections, disks and repeated pauses. It starts and resumes no node. */
 @Command(

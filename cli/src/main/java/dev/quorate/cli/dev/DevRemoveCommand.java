@@ -1,9 +1,5 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.proto.admin.v1.GetClusterResponse;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import dev.quorate.proto.admin.v1.Member;
-import java.io.IOException;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.local.ClusterFile;
@@ -11,7 +7,11 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -141,7 +141,8 @@ public final class DevRemoveCommand extends DevCommand {
     private static void requireLeft(Member member) {
         if (member.getStatus() != MemberStatus.MEMBER_STATUS_LEFT) {
             throw CommandFailure.precondition(
-                    member.getId() + " has not left, but is " + ClusterChanges.words(member.getStatus()) + "; nothing was deleted",
+                    member.getId() + " has not left, but is " + ClusterChanges.words(member.getStatus())
+                            + "; nothing was deleted",
                     "see 'kvctl cluster status', then try again");
         }
     }

@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import java.util.Optional;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
@@ -29,6 +28,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,8 @@ public final class DevUpCommand extends DevCommand {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "First port of a new cluster. Its nodes and proxies take free ports from there on. Default: 7400.")
+            description =
+                    "First port of a new cluster. Its nodes and proxies take free ports from there on. Default: 7400.")
     private @Nullable Integer port;
 
     @Option(

@@ -51,7 +51,8 @@ final class LinkProxy {
             for (ClusterFile.Node to : cluster.nodes()) {
                 if (from.number() != to.number()) {
                     int port = ports.computeIfAbsent(
-                            new Direction(from.number(), to.number()), unlinked -> free.beside(taken).betweenNodes());
+                            new Direction(from.number(), to.number()),
+                            unlinked -> free.beside(taken).betweenNodes());
                     taken.add(port);
                     links.add(new ClusterFile.ProxiedLink(from.number(), to.number(), port));
                 }
@@ -92,7 +93,8 @@ final class LinkProxy {
         Files.deleteIfExists(folder.faultsInForce());
         List<String> command = new ArrayList<>(DetachedProcess.java("64m", FaultProxyProcess.class.getName()));
         command.add(folder.root().toString());
-        ProcessIdentity process = DetachedProcess.launchRecorded(command, true, folder.root(), Map.of(), folder.proxyLog(), recorder);
+        ProcessIdentity process =
+                DetachedProcess.launchRecorded(command, true, folder.root(), Map.of(), folder.proxyLog(), recorder);
         awaitInForce(process, FaultPlan.read(folder).revision());
     }
 
@@ -114,7 +116,9 @@ final class LinkProxy {
                 throw new CommandFailure(
                         ended ? ExitCode.FAILURE : ExitCode.DEADLINE,
                         "the proxy between the nodes "
-                                + (ended ? "has ended" : "did not respond within " + DetachedProcess.PATIENCE.toSeconds() + " s"),
+                                + (ended
+                                        ? "has ended"
+                                        : "did not respond within " + DetachedProcess.PATIENCE.toSeconds() + " s"),
                         "see its log " + folder.proxyLog());
             }
             Thread.sleep(POLL.toMillis());

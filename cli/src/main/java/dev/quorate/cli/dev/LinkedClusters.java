@@ -44,7 +44,8 @@ final class LinkedClusters implements ProxiedNetwork {
         return new LinkedClusters(folder, file);
     }
 
-    private static ClusterFile.ProxiedLink withFreePort(ClusterFolder folder, int from, int to, Set<Integer> taken) throws IOException {
+    private static ClusterFile.ProxiedLink withFreePort(ClusterFolder folder, int from, int to, Set<Integer> taken)
+            throws IOException {
         int port = FreePorts.of(folder).beside(taken).betweenClusters();
         taken.add(port);
         return new ClusterFile.ProxiedLink(from, to, port);

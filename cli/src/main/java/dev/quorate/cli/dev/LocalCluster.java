@@ -142,7 +142,8 @@ public final class LocalCluster implements ProxiedNetwork {
         int replicas = Math.min(nodes, MOST_REPLICAS);
         Optional<ClusterFile.Proxy> proxy =
                 shape.proxied() ? Optional.of(new ClusterFile.Proxy(List.of(), null)) : Optional.empty();
-        ClusterFile cluster = new LinkProxy(folder).linked(new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy));
+        ClusterFile cluster =
+                new LinkProxy(folder).linked(new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy));
 
         folder.create();
         folder.forgetCluster();
@@ -364,9 +365,9 @@ public final class LocalCluster implements ProxiedNetwork {
         ClusterFile.Proxy proxy = cluster.proxy().orElse(null);
         if (proxy != null && !proxy.alive()) {
             new LinkProxy(folder).start(process -> {
-            launched.accept(process.pid());
-            cluster = cluster.with(proxy.with(process));
-            folder.write(cluster);
+                launched.accept(process.pid());
+                cluster = cluster.with(proxy.with(process));
+                folder.write(cluster);
             });
         }
     }

@@ -144,7 +144,10 @@ public final class LocalRestore {
 
     private ClusterFile create(String heap) throws IOException {
         List<SnapshotMember> members = parts.common().getMembersList();
-        Iterator<Integer> ports = (temporary ? FreePorts.temporaryTriples(members.size()) : FreePorts.of(folder).triples(members.size())).iterator();
+        Iterator<Integer> ports = (temporary
+                        ? FreePorts.temporaryTriples(members.size())
+                        : FreePorts.of(folder).triples(members.size()))
+                .iterator();
         Map<String, ClusterFile.Node> nodes = new LinkedHashMap<>();
         for (SnapshotMember member : members) {
             int port = ports.next();

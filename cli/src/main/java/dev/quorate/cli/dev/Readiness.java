@@ -49,7 +49,14 @@ final class Readiness {
             Consumer<String> progress,
             long beganNanos,
             Duration patience) {
-        this(folder, cluster, logs, progress, beganNanos, patience, new NodeProbe(folder, cluster, forOneAnswer(patience)));
+        this(
+                folder,
+                cluster,
+                logs,
+                progress,
+                beganNanos,
+                patience,
+                new NodeProbe(folder, cluster, forOneAnswer(patience)));
     }
 
     /** On a slow machine each answer takes longer too, so more time for the nodes would not help without more time for their answers. */
@@ -100,7 +107,8 @@ final class Readiness {
      */
     void awaitRecovery(List<ClusterFile.Node> started) throws IOException, InterruptedException {
         long leaveAtNanos = Math.min(giveUpAtNanos, System.nanoTime() + RECOVERY_PATIENCE.toNanos());
-        long silentAtNanos = Math.min(giveUpAtNanos, System.nanoTime() + forOneAnswer(patience).toNanos() * MOST_SILENCES);
+        long silentAtNanos = Math.min(
+                giveUpAtNanos, System.nanoTime() + forOneAnswer(patience).toNanos() * MOST_SILENCES);
         List<ClusterFile.Node> waiting = new ArrayList<>(started);
         while (!waiting.isEmpty()) {
             for (ClusterFile.Node node : started) {

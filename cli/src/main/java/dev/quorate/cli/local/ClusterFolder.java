@@ -177,10 +177,12 @@ public final class ClusterFolder {
         if (!Files.exists(firstPortFile())) {
             return Optional.empty();
         }
-        String text = Files.readString(firstPortFile(), StandardCharsets.ISO_8859_1).strip();
+        String text =
+                Files.readString(firstPortFile(), StandardCharsets.ISO_8859_1).strip();
         if (!text.matches("[1-9][0-9]{0,4}")) {
             throw CommandFailure.precondition(
-                    firstPortFile() + " does not hold a port", "write a port into it, or delete it for the usual ports");
+                    firstPortFile() + " does not hold a port",
+                    "write a port into it, or delete it for the usual ports");
         }
         return Optional.of(Integer.valueOf(text));
     }

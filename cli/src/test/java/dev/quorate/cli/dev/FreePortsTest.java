@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 @StartsProcesses
@@ -21,7 +21,8 @@ class FreePortsTest {
 
     @Test
     void anyTakenPortOfAThreeMovesThemOn() {
-        assertThat(FreePorts.USUAL.where(port -> port != 7402 && port != 7421).triples(3)).containsExactly(7410, 7430, 7440);
+        assertThat(FreePorts.USUAL.where(port -> port != 7402 && port != 7421).triples(3))
+                .containsExactly(7410, 7430, 7440);
     }
 
     @Test

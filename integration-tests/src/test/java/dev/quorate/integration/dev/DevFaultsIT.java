@@ -1,10 +1,10 @@
 package dev.quorate.integration.dev;
 
-import dev.quorate.integration.cluster.Polls;
 import static dev.quorate.integration.process.Complaints.assertComplains;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.integration.cluster.Polls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +48,8 @@ final class DevFaultsIT {
         assertThat(project.kvctl("get hello --r 3 --timeout 30s").exitCode()).isEqualTo(5);
 
         project.succeeds("dev heal");
-        Polls.sparingly("all three answer").until(() -> project.kvctl("get hello --r 3").exitCode() == 0);
+        Polls.sparingly("all three answer")
+                .until(() -> project.kvctl("get hello --r 3").exitCode() == 0);
 
         project.succeeds("dev disk 2 --stall");
         project.succeeds("dev pause 3 --for 100ms --every 1s");
@@ -57,7 +58,8 @@ final class DevFaultsIT {
                 .isNotZero();
         assertThat(project.kvctl("dev status").err()).contains("n2 has a stalled disk", "n3 has pauses of 100 ms");
         project.succeeds("dev heal");
-        Polls.sparingly("all three sync").until(() -> project.kvctl("put healed v --w 3").exitCode() == 0);
+        Polls.sparingly("all three sync")
+                .until(() -> project.kvctl("put healed v --w 3").exitCode() == 0);
 
         project.succeeds("dev wipe 2");
         assertThat(project.cluster().resolve("n2/data")).doesNotExist();

@@ -1,11 +1,11 @@
 package dev.quorate.integration.dev;
 
-import dev.quorate.integration.process.DevPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;

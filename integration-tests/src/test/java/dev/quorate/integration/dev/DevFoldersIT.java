@@ -100,7 +100,9 @@ final class DevFoldersIT {
         for (int i = 0; i < 3; i++) {
             for (String file : List.of("cluster.json", "n1/kvnode.yaml")) {
                 Path path = folder.cluster().resolve(file);
-                Files.writeString(path, Files.readString(path).replaceAll("(Port\":|127\\.0\\.0\\.1:)" + (from + i), "$1" + (to + i)));
+                Files.writeString(
+                        path,
+                        Files.readString(path).replaceAll("(Port\":|127\\.0\\.0\\.1:)" + (from + i), "$1" + (to + i)));
             }
         }
     }

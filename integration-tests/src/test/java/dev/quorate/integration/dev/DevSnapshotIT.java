@@ -1,6 +1,5 @@
 package dev.quorate.integration.dev;
 
-import dev.quorate.integration.process.PassingFailures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
@@ -8,6 +7,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,8 @@ final class DevSnapshotIT {
                     .contains("n3 starts empty", "beginning again", "ca.crt");
             Polls.sparingly("n3 has recovered")
                     .until(() -> project.kvctl("get owner").out().equals("shop\n"));
-            assertThat(PassingFailures.statusOfAllNodes(() -> project.kvctl("dev status")).out())
+            assertThat(PassingFailures.statusOfAllNodes(() -> project.kvctl("dev status"))
+                            .out())
                     .contains("n1", "n3")
                     .doesNotContain("\nn2");
             assertThat(project.succeeds("user ls").out()).contains("program", "dev");

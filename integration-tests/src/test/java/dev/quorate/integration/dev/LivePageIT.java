@@ -1,8 +1,8 @@
 package dev.quorate.integration.dev;
 
-import dev.quorate.integration.cluster.Polls;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.testing.Patience;
@@ -52,7 +52,8 @@ final class LivePageIT {
     }
 
     private void awaitShown(String script, String expected) {
-        Polls.sparingly(expected).untilAsserted(() -> assertThat(browser.evaluate(script)).matches(expected));
+        Polls.sparingly(expected)
+                .untilAsserted(() -> assertThat(browser.evaluate(script)).matches(expected));
     }
 
     @Test
@@ -68,8 +69,13 @@ final class LivePageIT {
                 .isEqualTo(NAME + 0);
 
         project.succeeds("put \u001b[2J value");
-        hotKeys("key hot --limit 100 -o json", "\"key\":\"\\u001b[2J\"");
-        assertThat(hotKeys("key hot --limit 100", "[2J")).startsWith("BUCKET").doesNotContain("\u001b");
+        for (int i = 0; i < 3; i++) {
+            project.succeeds("get \u001b[2J");
+        }
+        assertThat(project.succeeds("key hot --limit 100 -o json").said()).contains("\"key\":\"\\u001b[2J\"");
+        assertThat(project.succeeds("key hot --limit 100").said())
+                .startsWith("BUCKET")
+                .doesNotContain("\u001b");
 
         project.succeeds("dev add --stage");
         awaitShown(STATES, ".*,n4 JOINING");
@@ -91,19 +97,6 @@ final class LivePageIT {
 
         project.succeeds("dev kill 1");
         awaitShown("document.querySelector('#stale').textContent", "This node does not answer.*");
-    }
-
-    /** A key is hot only for some seconds after its use, so it is read until the list shows it. */
-    private String hotKeys(String command, String expected) {
-        return Polls.sparingly("the key is hot")
-                .until(
-                        () -> {
-                            for (int i = 0; i < 3; i++) {
-                                project.succeeds("get \u001b[2J");
-                            }
-                            return project.succeeds(command).said();
-                        },
-                        list -> list.contains(expected));
     }
 
     private void assertLooksRight() throws IOException {

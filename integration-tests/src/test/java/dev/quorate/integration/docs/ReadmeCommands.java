@@ -82,8 +82,7 @@ public record ReadmeCommands(List<Step> steps) {
     public String script(String kvctl) {
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < steps.size(); i++) {
-            String command = WAITING
-                    .matcher(steps.get(i).command())
+            String command = WAITING.matcher(steps.get(i).command())
                     .replaceAll("$0 --wait " + Patience.LIMIT.toSeconds() + "s")
                     .replace("./kvctl", kvctl);
             script.append(PassingFailures.outlastInShell(command, i + ".out"));

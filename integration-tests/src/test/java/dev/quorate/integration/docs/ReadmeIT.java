@@ -1,30 +1,30 @@
 package dev.quorate.integration.docs;
 
-import dev.quorate.integration.process.PassingFailures;
-import dev.quorate.integration.process.InProcessKvctl;
-import dev.quorate.integration.sdk.PythonEnvironment;
-import dev.quorate.cli.local.ClusterFolder;
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.integration.Quick;
 import dev.quorate.integration.process.ClassArchive;
 import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.testing.Patience;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,7 +95,12 @@ final class ReadmeIT {
             assertThat(created.exitCode()).as("%s", created).isZero();
         }
         // Another program may have that port.
-        String address = new ClusterFolder(folder.resolve(".quorate/dev")).read().orElseThrow().nodes().get(0).clientAddress();
+        String address = new ClusterFolder(folder.resolve(".quorate/dev"))
+                .read()
+                .orElseThrow()
+                .nodes()
+                .get(0)
+                .clientAddress();
         String program = String.join("", matches("(?s)```python\n(.*?)```", section));
         Files.writeString(first.resolve("cart.py"), program.replace("127.0.0.1:7400", address));
 
@@ -107,7 +112,11 @@ final class ReadmeIT {
     }
 
     private static List<String> matches(String expression, String text) {
-        return Pattern.compile(expression).matcher(text).results().map(found -> found.group(1)).toList();
+        return Pattern.compile(expression)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     /** Goes on where the tests before have ended, or else begins at the top. */

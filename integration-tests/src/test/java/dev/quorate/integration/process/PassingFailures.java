@@ -88,6 +88,10 @@ public final class PassingFailures {
                     [ $code != 0 ] && grep -qE '%s' %3$s || break
                     sleep 1
                 done
-                """.formatted(Patience.LIMIT.toSeconds(), command, file, passingFor(List.of(command.split(" "))).pattern());
+                """.formatted(
+                        Patience.LIMIT.toSeconds(),
+                        command,
+                        file,
+                        passingFor(List.of(command.split(" "))).pattern());
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.integration.ring;
 
-import dev.quorate.integration.process.DevPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +10,7 @@ import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
@@ -63,8 +63,11 @@ final class ScaledFolder implements AutoCloseable {
 
     /** As a process, because the autoscaler that it starts gets its class path. */
     void up(String options) throws IOException, InterruptedException {
-        Programs.Ended ended =
-                Programs.run(command("dev up --wait 3m " + DevPorts.ownOption() + " " + options), environment, folder, Patience.LIMIT.multipliedBy(3));
+        Programs.Ended ended = Programs.run(
+                command("dev up --wait 3m " + DevPorts.ownOption() + " " + options),
+                environment,
+                folder,
+                Patience.LIMIT.multipliedBy(3));
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
     }
 
