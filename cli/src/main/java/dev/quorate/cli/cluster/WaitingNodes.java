@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Asks a node without a ring to found a cluster with the others that wait. The request is safe to repeat, so it is repeated while nodes are missing. */
+/** Asks a node without a ring to found a cluster with the others that wait. The request is safe to repeat, so it is repeated while nodes are missing or late. */
 final class WaitingNodes {
     static final String LOST_TOKEN = "If the first admin's token is lost, a node's certificate gets another one:"
             + " kvctl --ca ca.crt --certificate tls.crt --certificate-key tls.key user token admin";
@@ -82,7 +82,8 @@ final class WaitingNodes {
             }
             boolean passes = nodesMissing
                     || failure.exitCode() == ExitCode.CANNOT_CONNECT
-                    || failure.exitCode() == ExitCode.UNAVAILABLE;
+                    || failure.exitCode() == ExitCode.UNAVAILABLE
+                    || failure.exitCode() == ExitCode.DEADLINE;
             if (!passes || isClosed(failure) || System.nanoTime() - giveUpAtNanos > 0) {
                 throw inOwnWords(failure);
             }
