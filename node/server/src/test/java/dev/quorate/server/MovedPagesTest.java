@@ -101,7 +101,8 @@ class MovedPagesTest {
         for (Path source : files(ROOT, ".md", ".java", ".proto", ".py", ".go", ".ts", ".yaml", ".sh", ".service")) {
             // That class reads the pages of earlier releases.
             if (!source.endsWith("FormerSdks.java")) {
-                for (String page : found("\\bdocs/([a-z/-]+\\.md)", source)) {
+                // A pattern that begins with plain text is searched many times faster than one that begins with \b.
+                for (String page : found("docs/(?<=\\bdocs/)([a-z/-]+\\.md)", source)) {
                     if (!Files.exists(DOCS.resolve(page)) || isPointer(DOCS.resolve(page))) {
                         stale.add(source + ": " + page);
                     }
