@@ -1,6 +1,6 @@
 package dev.quorate.core;
 
-import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.Seeds.forEachSimulatedSeed;
 import static dev.quorate.core.Seeds.runsAllSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +36,7 @@ class MoveLawTest {
     @Test
     void nothingIsLostAndNoStrictReadIsStale() {
         SortedMap<String, Integer> seen = new TreeMap<>();
-        forEachSeed(Integer.getInteger("moves.seeds", 300), seed -> {
+        forEachSimulatedSeed(Integer.getInteger("moves.seeds", 300), seed -> {
             MoveWorld world = new MoveWorld(seed);
             assertThat(world.run(STEPS)).isEmpty();
             world.seen().forEach((what, times) -> seen.merge(what, times, Integer::sum));

@@ -10,9 +10,10 @@ import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clients delete all the time, while one node after the other stops for 45 seconds, every three minutes. The times of collection are the usual ones, and a
@@ -38,8 +39,12 @@ class RollingRestartCollectionTest {
         return usual.dividedBy(60 / TICKS_PER_MINUTE);
     }
 
+    static IntStream clusterSizes() {
+        return Seeds.runsAllSeeds() ? IntStream.of(3, 5) : IntStream.of(3);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {3, 5})
+    @MethodSource("clusterSizes")
     void onlyTheKeysOfTheLastHalfHourWait(int nodes) {
         assertThat(minutesOfDeletesLeft(nodes, Feature.SCALABLE_COLLECTION.level()))
                 .isLessThan(30);

@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.rounds;
 import static dev.quorate.simulation.OperatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,7 +76,7 @@ class FailedRequestsTest {
     void aLimpingNodeFailsNoRequestInAnyTypeOfBucket(Fault.Kind kind, int node) {
         EveryKindOfWrite writes = new EveryKindOfWrite(operated);
         cluster.inflict(new Fault(0, kind, 0, 600 * SECOND, node, node, 0, ABOUT_100_MS, 0));
-        for (int key = 0; key < 4; key++) {
+        for (int key = 0; key < rounds(4); key++) {
             writes.assertAllSucceed(Bytes.utf8("k" + key));
         }
         operated.pass(3);

@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.rounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.NodeCore;
@@ -78,7 +79,7 @@ class LinkedClustersTest {
         put(0, "k");
         pass(1);
         assertThat(arrived("k")).isTrue();
-        pass(660);
+        pass(rounds(660));
         assertThat(sent()).isEqualTo(1);
     }
 

@@ -14,6 +14,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.proto.admin.v1.GetLoadRequest;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.metrics.LoopMetrics;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 class WarmUpTest {
     private static final Duration LONG = Duration.ofMinutes(5);
+    private static final int OPERATIONS = TestSize.of(250, 2500);
 
     @TempDir
     Path folder;
@@ -53,7 +55,7 @@ class WarmUpTest {
             warmUp.run(2, () -> {
                 audit.info("of the real node");
                 return completedFuture(
-                        Optional.of("it is needed").filter(why -> metrics.value("warm_up_operations") > 2500));
+                        Optional.of("it is needed").filter(why -> metrics.value("warm_up_operations") > OPERATIONS));
             });
             warmUp.awaitEnd();
         } finally {
@@ -61,7 +63,7 @@ class WarmUpTest {
             audit.detachAppender(lines);
         }
 
-        assertThat(metrics.value("warm_up_operations")).isGreaterThan(2500);
+        assertThat(metrics.value("warm_up_operations")).isGreaterThan(OPERATIONS);
         assertThat(metrics.value("warm_up_seconds")).isPositive();
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)

@@ -1,6 +1,7 @@
 package dev.quorate.core.ring;
 
 import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.Seeds.rounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -71,7 +72,7 @@ class SlotAllocatorLawTest {
         forEachSeed(5, seed -> {
             List<Member> joining = equalMembers(48, racks, new Random(seed));
             SlotTable table = initial(joining.subList(0, 3), 3);
-            for (int count = 4; count <= joining.size(); count++) {
+            for (int count = 4; count <= 3 + rounds(joining.size() - 3); count++) {
                 List<Member> members = joining.subList(0, count);
                 NodeId newcomer = members.get(count - 1).id();
                 double share = shares(members, 3, table.slots()).get(newcomer);

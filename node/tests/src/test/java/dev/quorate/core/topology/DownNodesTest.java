@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.Seeds.runsAllSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -196,7 +197,8 @@ final class DownNodesTest {
     /** Whatever is staged and under way, an accepted replacement finds the two other owners of each slot running. */
     @Test
     void everyPlanCompletesAndNoSafeReplacementReliesOnAnOwnerThatIsDown() {
-        forEachSeed(200, seed -> {
+        // A tenth of 60 seeds still has each number of nodes.
+        forEachSeed(runsAllSeeds() ? 200 : 60, seed -> {
             PlanWorld world = new PlanWorld(seed, 5 + (int) (seed % 6), 1 + (int) (seed % 3), 5);
             for (int step = 0; step < 40; step++) {
                 world.anything(3);

@@ -11,6 +11,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.CrashImages;
 import dev.quorate.server.storage.FastDirectory;
@@ -131,7 +132,7 @@ class ConversionLawTest {
                 seed -> inWorld(seed, 1500, world -> {
                     world.fill();
                     assertThat(world.upgrade()).isTrue();
-                    for (int step = 0; step < 40; step++) {
+                    for (int step = 0; step < TestSize.of(15, 40); step++) {
                         switch (world.random.nextInt(16)) {
                             case 0 -> world.restart();
                             case 1, 2 -> world.change(20);

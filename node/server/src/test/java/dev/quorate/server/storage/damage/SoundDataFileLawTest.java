@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.storage.FastDirectory;
 import dev.quorate.server.storage.LmdbFile;
 import dev.quorate.server.storage.StorageConfig;
@@ -53,7 +54,7 @@ class SoundDataFileLawTest {
         directory = FastDirectory.create("sound-data-file");
         start();
         try {
-            for (int steps = 0; steps < 40; steps++) {
+            for (int steps = 0; steps < TestSize.of(15, 40); steps++) {
                 step(random);
                 assertSound();
             }
