@@ -83,7 +83,6 @@ public final class NodeProcess implements AutoCloseable {
     private static final Duration REBUILD_LIMIT = Duration.ofDays(2);
     private static final Duration LOOP_LIMIT = Duration.ofMinutes(1);
     private static final Duration RING_PATIENCE = Duration.ofSeconds(3);
-    private static final Duration PEERS_LIMIT = Duration.ofSeconds(3);
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
     private static final Duration GOODBYE_LIMIT = Duration.ofSeconds(2);
 
@@ -401,12 +400,13 @@ public final class NodeProcess implements AutoCloseable {
         });
         // Without a connection to its peers the node could neither ask for the changes that it missed, nor reach a
         // quorum.
-        int untried = awaitZero(index -> index == 0 ? network.untriedPeers() : 0, PEERS_LIMIT);
+        Duration patience = start.timing.peersPatience();
+        int untried = awaitZero(index -> index == 0 ? network.untriedPeers() : 0, patience);
         if (untried > 0) {
             LOG.info(
                     "the start goes on without {} peers, which have not answered within {} s",
                     untried,
-                    PEERS_LIMIT.toSeconds());
+                    patience.toSeconds());
         }
         requireWelcome(cluster);
         await("ask its peers about its last run", core::checkForOldCopy);

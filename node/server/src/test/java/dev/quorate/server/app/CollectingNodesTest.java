@@ -69,7 +69,7 @@ class CollectingNodesTest {
 
     @Test
     void tombstonesOfLevel1GoAfterTheUpgradeAndACopyFromBeforeIsRefused() throws Exception {
-        nodes = LocalNodes.start(folder, 3, "", LocalNodes.TIMING.with(QUICK));
+        nodes = LocalNodes.start(folder, 3, "", LocalNodes.AWAITING_PEERS.with(QUICK));
         for (int key = 0; key < KEYS; key++) {
             PutRequest put =
                     PutRequest.newBuilder().setKey(key(key)).setOptions(ALL).build();

@@ -31,6 +31,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import dev.quorate.server.TestSize;
 import dev.quorate.server.config.Address;
 import dev.quorate.testing.Patience;
 import io.grpc.Status;
@@ -54,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes join and leave a cluster of real nodes. */
 class ElasticTest {
     private static final String TOKEN = "a-token-of-this-test";
-    private static final int KEYS = 200;
+    private static final int KEYS = TestSize.of(40, 200);
 
     @TempDir
     Path folder;
@@ -164,8 +165,8 @@ class ElasticTest {
 
     @Test
     void aNodeJoinsWithSeedsAndATokenGetsItsShareAndLeavesAgain() throws Exception {
-        try (LocalNodes nodes =
-                LocalNodes.withoutStarting(folder, 3, "joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n")) {
+        String yaml = "joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n";
+        try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, yaml, LocalNodes.AWAITING_PEERS)) {
             // On a busy machine, a node waits seconds between two groups of moves.
             nodes.startAll(number -> nodes.yaml(number).replace("slots: 64", "slots: 16"));
             nodes.awaitReady();

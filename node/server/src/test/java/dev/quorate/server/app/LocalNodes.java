@@ -54,7 +54,12 @@ final class LocalNodes implements AutoCloseable {
     private static final Map<String, String> LOOPS =
             Map.of("QUORATE_LOOPS", System.getenv().getOrDefault("QUORATE_LOOPS", "2"));
 
-    static final NodeTiming TIMING = new NodeTiming(LifecycleConfig.DEFAULTS, CertificateClock.SYSTEM, Patience.LIMIT);
+    static final NodeTiming TIMING = new NodeTiming(
+            LifecycleConfig.DEFAULTS, CertificateClock.SYSTEM, Patience.LIMIT, NodeTiming.DEFAULTS.peersPatience());
+
+    /** For a test in which peers must refuse a start. On a starved machine, the start would otherwise go on before they have answered. */
+    static final NodeTiming AWAITING_PEERS =
+            new NodeTiming(TIMING.lifecycle(), TIMING.certificates(), TIMING.reportPatience(), Patience.LIMIT);
 
     private static final Set<String> PASSING_REFUSALS = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
 
@@ -106,7 +111,11 @@ final class LocalNodes implements AutoCloseable {
 
     /** For a test that starts the nodes from files of its own. */
     static LocalNodes withoutStarting(Path folder, int count, String extraYaml) {
-        return new LocalNodes(folder, count, extraYaml, TIMING);
+        return withoutStarting(folder, count, extraYaml, TIMING);
+    }
+
+    static LocalNodes withoutStarting(Path folder, int count, String extraYaml, NodeTiming timing) {
+        return new LocalNodes(folder, count, extraYaml, timing);
     }
 
     static boolean haveSeveralLoops() {
