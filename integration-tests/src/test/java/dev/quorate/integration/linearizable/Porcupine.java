@@ -26,7 +26,7 @@ public final class Porcupine implements AutoCloseable {
                 cp '%s'/*.exe "$PROTOC"; chmod +x "$PROTOC"
                 cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build %s
                 """.formatted(System.getProperty("protoc"), options);
-        Sdk.succeed(Sdk.atLowPriority(script), folder, folder);
+        Sdk.succeed(script, folder, folder);
     }
 
     /** @param folder that of {@link #build} */

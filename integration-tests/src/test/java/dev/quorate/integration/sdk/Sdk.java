@@ -3,7 +3,6 @@ package dev.quorate.integration.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
@@ -132,11 +131,6 @@ public enum Sdk {
         Ended ended = run(script, work, folder);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended;
-    }
-
-    /** For a script that cannot fail by being slow. It leaves the processor to the nodes of the test that runs beside it. */
-    public static String atLowPriority(String script) {
-        return "nice -n 10 sh -ec " + ShellWord.of(script);
     }
 
     static Ended run(String script, Path work, Path folder) throws IOException, InterruptedException {
