@@ -26,7 +26,7 @@ function recordSpan({ operation, bucket, startTime, duration, attempts, error }:
   span.end(startTime + duration);
 }
 
-const client = new Client(process.argv[2] ?? '127.0.0.1:7400', { listener: recordSpan });
+const client = new Client(process.argv[2] ?? '127.0.0.1:7400', { timeout: 30_000, listener: recordSpan });
 const carts = client.bucket('default', map);
 try {
   await tracer.startActiveSpan('checkout', async (span) => {

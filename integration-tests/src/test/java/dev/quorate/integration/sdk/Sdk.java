@@ -56,7 +56,17 @@ public enum Sdk {
     }
 
     /** The program of its page, and the commands below it. */
-    public record Recipe(String program, String commands) {}
+    public record Recipe(String program, String commands) {
+        /** All commands but the last. */
+        String installation() {
+            return commands.substring(0, commands.stripTrailing().lastIndexOf('\n') + 1);
+        }
+
+        /** The last command, which runs the program. */
+        String launch() {
+            return commands.substring(installation().length());
+        }
+    }
 
     public Recipe recipe() throws IOException {
         Matcher recipe = Pattern.compile("```" + fence + "\n(.*?)```\n\n((?:    [^\n]*\n)+)", Pattern.DOTALL)

@@ -2,15 +2,20 @@ package dev.quorate.integration.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
+import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -28,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class SdkPackageChecks {
+    private static final Pattern REASON = Pattern.compile("[A-Z_]+");
+
     private final Sdk sdk;
     private Path work;
     private Cluster cluster;
@@ -65,9 +72,23 @@ abstract class SdkPackageChecks {
     @Order(1)
     @Test
     void theCartOfTheReadmeWorks() throws Exception {
-        String printed = sdk.install(work, cluster.seeds(), sdk.recipe().commands());
-        assumeThat(printed).as("the language and its registry").isNotNull();
-        assertThat(printed.strip().lines()).last().asString().contains("book");
+        Sdk.Recipe recipe = sdk.recipe();
+        assumeThat(sdk.install(work, cluster.seeds(), recipe.installation()))
+                .as("the language and its registry")
+                .isNotNull();
+        // The program has the SDK's default timeout, which a stall can use up. Adding the book again changes nothing.
+        Ended ended = Sdk.run(recipe.launch(), work, work.resolve("shop"));
+        if (isStarved(ended)) {
+            ended = await().pollInSameThread()
+                    .until(() -> Sdk.run(recipe.launch(), work, work.resolve("shop")), again -> !isStarved(again));
+        }
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        assertThat(ended.out().strip().lines()).last().asString().contains("book");
+    }
+
+    private static boolean isStarved(Ended ended) {
+        return ended.exitCode() != 0
+                && REASON.matcher(ended.err()).results().map(MatchResult::group).anyMatch(Starvation::explainsReason);
     }
 
     /** It comes second, to find what the commands of the page have installed and compiled. */
