@@ -54,6 +54,9 @@ public record FormerSdks(Path folder, Path suite, Path work) {
                         ", eventually: true} -> {atOwners: true, writtenAt: 4, allStreams: 4}")
                 .replaceAll("(millis: \\{from: \\d+), to: \\d+", "$1")
                 .replace("watched: true} -> {writtenAt: 3}", "watched: true, eventually: true} -> {writtenAt: 3}")
+                .replace(", timeout: 10000}", "}")
+                .replace("timeout: 2000} -> {error: DEADLINE", "timeout: 4500} -> {error: DEADLINE")
+                .replace("DEADLINE, unknown: true, millis: {from: 1900", "DEADLINE, unknown: true, millis: {from: 4400")
                 .replace("read {codec: hex} -> {siblings", "read {codec: hex, distinct: true} -> {siblings")
                 .replaceAll("buckets: \"carts,default[a-z,]*\"", "buckets: \"%BUCKETS\"")
                 .replace(

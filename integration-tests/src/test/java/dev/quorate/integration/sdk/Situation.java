@@ -54,6 +54,17 @@ record Situation(String name, List<Line> lines) {
                     && Starvation.explainsReason(result.get("error").getAsString());
         }
 
+        /** Whether the step is a plain write, a call of a lease, or a write that must be refused. {@code step} has its fields with their defaults. */
+        boolean isHarmlessTwice(JsonObject step) {
+            return switch (op()) {
+                case "add", "remove", "lease", "renew", "release" -> true;
+                case "put", "delete" ->
+                    Stream.of("context", "ifAbsent").noneMatch(step::has)
+                            || text.contains(ARROW + "{error: PRECONDITION_FAILED");
+                default -> false;
+            };
+        }
+
         JsonObject fields() {
             return objectIn(op().length(), arrow());
         }

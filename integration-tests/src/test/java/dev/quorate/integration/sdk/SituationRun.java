@@ -33,6 +33,9 @@ final class SituationRun implements AutoCloseable {
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Object LARGE_BATCHES = new Object();
     private static final int LARGE_BATCH_KEYS = 200;
+    /** Rivals pause for at most 600 ms in all between their five tries. Such pauses do not part them if the calls take much longer. */
+    private static final int SLOW_DRAW_MILLIS = 1500;
+
     private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
     private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
     private static final Pattern KEY_AT = Pattern.compile("%KEY\\((\\w+),(\\d+)\\)");
@@ -91,7 +94,25 @@ final class SituationRun implements AutoCloseable {
     }
 
     private JsonObject lastResultOf(Line line) throws IOException {
-        return line.fields().has("eventually") ? Repeats.until(line::accepts, () -> resultOf(line)) : resultOf(line);
+        boolean eventually = line.fields().has("eventually");
+        return Repeats.until(
+                result -> line.accepts(result) || !(eventually || isLeftOpenByAStall(line, result)),
+                () -> resultOf(line));
+    }
+
+    /** A stall can leave the outcome of any write unknown. Without the relay, a step that does no harm twice is then made again. */
+    private boolean isLeftOpenByAStall(Line line, JsonObject result) {
+        if (!Line.hasUnknownOutcome(result) || !result.has("millis")) {
+            return false;
+        }
+        JsonObject step = stepOf(line.fields());
+        String reason = result.get("error").getAsString();
+        // A call that has used up the longest timeout may have waited for a frozen node, which it should have left.
+        return !clientsOfTheRelay.contains(step.get("client").getAsString())
+                && line.isHarmlessTwice(step)
+                && mayFollowAStall(reason)
+                && !reason.equals("DEADLINE")
+                && result.get("millis").getAsLong() >= SlowAttempts.PATIENCE_OF_SDKS.toMillis();
     }
 
     private String filledIn(String text) {
@@ -203,7 +224,8 @@ final class SituationRun implements AutoCloseable {
             JsonObject key = new JsonObject();
             key.addProperty("key", filledIn("$race" + round));
             fields.add("key", key.get("key"));
-            JsonArray outcomes = ask("race", fields).getAsJsonArray("outcomes");
+            JsonObject raced = ask("race", fields);
+            JsonArray outcomes = raced.getAsJsonArray("outcomes");
             JsonArray winners = new JsonArray();
             List<String> failures = new ArrayList<>();
             for (int racer = 0; racer < outcomes.size(); racer++) {
@@ -215,7 +237,7 @@ final class SituationRun implements AutoCloseable {
                 }
             }
             if (!failures.isEmpty()
-                    && failures.stream().allMatch(SituationRun::mayFailARace)
+                    && failures.stream().allMatch(SituationRun::mayFollowAStall)
                     && winners.size() <= 1
                     && starved < rounds) {
                 starved++;
@@ -227,6 +249,12 @@ final class SituationRun implements AutoCloseable {
                 wrong.add(outcomes + " left " + siblings);
             }
             won += winners.size();
+            if (winners.isEmpty()
+                    && fields.has("slowDraws")
+                    && raced.get("millis").getAsLong() >= SLOW_DRAW_MILLIS
+                    && starved < rounds) {
+                starved++;
+            }
         }
         JsonObject result = new JsonObject();
         result.addProperty("won", won);
@@ -234,15 +262,20 @@ final class SituationRun implements AutoCloseable {
         return result;
     }
 
-    /** An SDK repeats a linearizable write that has waited for half a second. If the rival has won meanwhile, the owners cannot tell what became of it. */
-    private static boolean mayFailARace(String reason) {
+    /** An SDK repeats a linearizable write that has waited for half a second. If a rival has won meanwhile, the owners cannot tell what became of it. */
+    private static boolean mayFollowAStall(String reason) {
         return Starvation.explainsReason(reason) || reason.equals("OUTCOME_UNKNOWN");
     }
 
-    private JsonObject ask(String op, JsonObject fields) throws IOException {
+    private JsonObject stepOf(JsonObject fields) {
         JsonObject step = JsonParser.parseString(filledIn(DEFAULTS)).getAsJsonObject();
         used.asMap().forEach(step::add);
         fields.asMap().forEach(step::add);
+        return step;
+    }
+
+    private JsonObject ask(String op, JsonObject fields) throws IOException {
+        JsonObject step = stepOf(fields);
         step.addProperty("op", op);
         String client = step.get("client").getAsString();
         if (op.equals("connect")) {

@@ -3,7 +3,9 @@ package dev.quorate.integration.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +25,9 @@ import org.junit.jupiter.api.DynamicTest;
 final class SituationTests {
     /** Most of a situation is waiting. A driver takes one step at a time, so each lane has drivers of its own. */
     private static final int LANES = 3;
+
+    /** A situation may wait several times, for example for a node to start, to join and to receive its slots. */
+    private static final Duration LONGEST_SITUATION = Patience.LIMIT.multipliedBy(10);
 
     private static final Predicate<String> CHOSEN =
             Pattern.compile(System.getProperty("sdk.situations", "")).asPredicate();
@@ -55,7 +60,7 @@ final class SituationTests {
             });
             tests.add(dynamicTest(
                     situation.name(),
-                    () -> assertThat(failures.get(10, TimeUnit.MINUTES))
+                    () -> assertThat(failures.get(LONGEST_SITUATION.toSeconds(), TimeUnit.SECONDS))
                             .as(situation.name())
                             .isEmpty()));
         }

@@ -11,7 +11,7 @@ import java.util.Map;
  */
 final class SlowAttempts {
     /** A little less than the SDKs wait, since some of them count in ticks. */
-    private static final Duration PATIENCE_OF_SDKS = Duration.ofMillis(450);
+    static final Duration PATIENCE_OF_SDKS = Duration.ofMillis(450);
 
     /** Of each key in this step, if it has had no fault: the last read, or the request id of the last write. */
     private final Map<Object, Object> lastUndisturbed = new HashMap<>();
