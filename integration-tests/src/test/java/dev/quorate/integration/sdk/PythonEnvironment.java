@@ -39,13 +39,12 @@ public final class PythonEnvironment {
     }
 
     /** Makes {@code venv} in a copy of the SDK, as its {@code scripts/install-tools} would. */
-    static Path toTest(Path copy) throws IOException, InterruptedException {
+    static void toTest(Path copy) throws IOException, InterruptedException {
         Path tools = tools();
-        Path python = create(copy, copy, List.of(tools));
+        create(copy, copy, List.of(tools));
         for (String file : List.of("bin/ruff", "bin/mypy", "oldest", "installed.toml")) {
             Files.createSymbolicLink(copy.resolve("venv").resolve(file), tools.resolve(file));
         }
-        return python;
     }
 
     /** Spares mypy the analysis of the libraries in later runs. It checks each entry against the file's content. */

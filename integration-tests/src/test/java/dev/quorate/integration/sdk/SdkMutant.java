@@ -6,6 +6,7 @@ import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -34,13 +35,19 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, String t
     /**
      * Runs the test with the mistake. Its output must name it as failed, since a mutant that does not compile would also end with an error.
      *
-     * @param prepared the interpreter for Python, the compiled SDK for TypeScript, and the program of {@link GoMutants} for Go
+     * @param prepared a copy of the SDK with its tools for Python and TypeScript, and the program of {@link GoMutants} for Go
      */
     void assertCaught(Path prepared, Path work) throws IOException, InterruptedException {
         Ended ended = switch (sdk) {
-            case PYTHON -> inPython(prepared, work);
+            case PYTHON ->
+                runWithMistake("PYTHONPATH=src:tests venv/bin/python -B -m unittest " + test, work, prepared);
             case GO -> Sdk.run(GoMutants.command(prepared, this), work, sdk.sources());
-            case TYPESCRIPT -> inTypeScript(prepared, work);
+            case TYPESCRIPT -> {
+                String[] fileAndName = test.split(": ", 2);
+                String command = "node --test-reporter=tap --test-name-pattern='^%s$' dist/test/%s.test.js"
+                        .formatted(fileAndName[1], fileAndName[0]);
+                yield runWithMistake(command, work, prepared);
+            }
         };
         String failure = switch (sdk) {
             case PYTHON -> "(?m)^(FAIL|ERROR): \\w+ \\(" + Pattern.quote(test) + "\\)";
@@ -50,23 +57,17 @@ record SdkMutant(Sdk sdk, String file, String text, String replacement, String t
         assertThat(ended.said()).as("%s", this).containsPattern(failure);
     }
 
-    private Ended inPython(Path python, Path work) throws IOException, InterruptedException {
-        Path copy = sdk.copyTo(work);
-        Files.writeString(copy.resolve(file), plantedIn(copy));
-        return Sdk.run(
-                "PYTHONDONTWRITEBYTECODE= PYTHONPATH=src:tests '" + python + "' -m unittest " + test, work, copy);
-    }
-
-    private Ended inTypeScript(Path built, Path work) throws IOException, InterruptedException {
-        Path copy = sdk.copyTo(work);
-        Sdk.succeed("cp -R '%1$s/dist' .; ln -s '%1$s/node_modules' .".formatted(built), work, copy);
-        Files.writeString(copy.resolve(file), plantedIn(copy));
-        String[] fileAndName = test.split(": ", 2);
-        return Sdk.run(
-                "node --test-reporter=tap --test-name-pattern='^%s$' dist/test/%s.test.js"
-                        .formatted(fileAndName[1], fileAndName[0]),
-                work,
-                copy);
+    /** The original file comes back with its time of modification, by which Python recognises its compiled form. */
+    private Ended runWithMistake(String command, Path work, Path copy) throws IOException, InterruptedException {
+        String planted = plantedIn(copy);
+        Path source = copy.resolve(file);
+        Path original = Files.move(source, work.resolve("original"));
+        try {
+            Files.writeString(source, planted);
+            return Sdk.run(command, work, copy);
+        } finally {
+            Files.move(original, source, StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     @Override
