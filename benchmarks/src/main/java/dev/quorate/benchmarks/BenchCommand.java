@@ -66,7 +66,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -128,6 +130,9 @@ import picocli.CommandLine.Option;
             "  kvctl bench --compare before.json --tolerance 10"
         })
 public final class BenchCommand extends KvctlCommand {
+    /** The shortest wait for nodes that do not answer. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(20);
+
     private static final List<String> NOT_IN_A_WAVE = List.of(
             "--write",
             "--capacity",
@@ -265,7 +270,8 @@ public final class BenchCommand extends KvctlCommand {
             ServerProcesses servers = servers();
             Measurement.take(running, servers, load.warmUp());
             say("measuring for " + DurationConverter.text(load.duration()));
-            measurement = Measurement.take(running, servers, load.duration());
+            measurement = Measurement.takeWithASuccess(
+                    running, servers, load.duration(), options().timeout());
             running.stop();
         }
         JsonObject result = result(measurement, nodes);
@@ -287,11 +293,12 @@ public final class BenchCommand extends KvctlCommand {
     }
 
     private void prepare(Target target) throws InterruptedException {
+        Loads.awaitAnswer(
+                target, Collections.max(List.of(FIRST_ANSWER, options().timeout())));
         if (mix.reads() && !noLoad) {
             say("writing " + keyCount + " keys");
             Loads.fill(target, keyCount);
         }
-        Loads.awaitAnswer(target);
     }
 
     /** Prints first, so that a file that cannot be written does not cost the result. */

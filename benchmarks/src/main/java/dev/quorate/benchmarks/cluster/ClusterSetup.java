@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** Takes a new local cluster to its {@link ClusterShape}, with the commands that an operator would use. */
 final class ClusterSetup {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration PATIENT_TIMEOUT = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 100;
 

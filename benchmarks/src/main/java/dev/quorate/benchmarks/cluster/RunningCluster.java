@@ -131,6 +131,7 @@ public final class RunningCluster implements AutoCloseable {
                 startToReady = cluster.start(nodes(), START_PATIENCE);
             }
             setup.complete(nodes().get(0));
+            awaitRing();
         } catch (IOException | InterruptedException | CommandFailure e) {
             remove();
             throw e;
@@ -150,12 +151,37 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     private GetClusterResponse ring() {
-        return ClusterConnection.readOnce(asAdmin(nodes().get(0).adminAddress()), ANSWER_PATIENCE, Stubs::getCluster);
+        return ringOf(nodes().get(0));
     }
 
-    /** Runs a command of kvctl that must succeed. */
+    private GetClusterResponse ringOf(ClusterFile.Node node) {
+        return ClusterConnection.readOnce(asAdmin(node.adminAddress()), ANSWER_PATIENCE, Stubs::getCluster);
+    }
+
+    /** Until all nodes have the users and buckets of the first. kvctl does not wait for a node that has just answered its peers too late. */
+    private void awaitRing() throws InterruptedException {
+        long version = ring().getRingVersion();
+        long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
+        for (ClusterFile.Node node : nodes().subList(1, nodes().size())) {
+            while (node.alive() && ringOf(node).getRingVersion() < version) {
+                if (System.nanoTime() > giveUpAtNanos) {
+                    throw new CommandFailure(
+                            ExitCode.DEADLINE,
+                            node.id() + " lacks the users or buckets of the other nodes after "
+                                    + START_PATIENCE.toMinutes() + " minutes; nothing was measured",
+                            "try again when the machine is less busy");
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
+    }
+
+    /** Runs a command of kvctl that must succeed. After a change of buckets, all running nodes have that change. */
     public void administer(String... arguments) throws InterruptedException {
         setup.kvctl(nodes().get(0), arguments);
+        if (arguments[0].equals("bucket")) {
+            awaitRing();
+        }
     }
 
     /** Creates a bucket of the type latest for the keys of {@link KeyGroups}. Without a separator, it is an ordinary bucket with the same keys. */

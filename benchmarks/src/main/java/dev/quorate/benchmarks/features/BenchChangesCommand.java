@@ -26,9 +26,11 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Watch;
 import dev.quorate.sdk.WatchEntry;
+import dev.quorate.sdk.WatchPage;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,6 +67,7 @@ public final class BenchChangesCommand extends OwnNodesCommand {
     private static final Duration SETTLE = Duration.ofMillis(60);
     private static final Duration TURN = Duration.ofMillis(440);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final long PAUSE_MILLIS = 100;
 
     @Option(
             names = "--rounds",
@@ -156,11 +159,11 @@ public final class BenchChangesCommand extends OwnNodesCommand {
                 PatientTarget patient = new PatientTarget(feed)) {
             Watch<byte[]> watch = client.bucket(FEED, Codec.of(value -> value, bytes -> bytes))
                     .watch();
-            watch.next();
+            next(watch, giveUpAtNanos);
             Load load = new OpenLoop(patient, this::newPut, rate);
             load.start();
             while (delays.getTotalCount() < puts && System.nanoTime() < giveUpAtNanos) {
-                for (WatchEntry<byte[]> entry : watch.next().entries()) {
+                for (WatchEntry<byte[]> entry : next(watch, giveUpAtNanos).entries()) {
                     long number = BenchKey.numberOf(entry.keyBytes()) - firstKey;
                     if (number < 0 || number >= puts) {
                         continue;
@@ -180,6 +183,20 @@ public final class BenchChangesCommand extends OwnNodesCommand {
             load.stop();
         }
         return new Delivery(puts, events, delays);
+    }
+
+    /** The position stays if busy nodes fail a read, so that only delays the events. */
+    private static WatchPage<byte[]> next(Watch<byte[]> watch, long giveUpAtNanos) throws InterruptedException {
+        while (true) {
+            try {
+                return watch.next();
+            } catch (QuorateException failure) {
+                if (!PatientTarget.mayPass(failure.reason().name()) || System.nanoTime() > giveUpAtNanos) {
+                    throw failure;
+                }
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        }
     }
 
     private ExitCode report(List<Measurement> with, List<Measurement> without, Delivery delivery)

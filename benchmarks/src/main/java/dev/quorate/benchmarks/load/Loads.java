@@ -19,7 +19,9 @@ public final class Loads {
     private static final int LOADERS = 128;
 
     private static final Duration SETTLE = Duration.ofMillis(700);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /** For nodes that the command has just started. On a busy machine, they and their client may need long for the first handshake. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
     private static final long RETRY_MILLIS = 100;
 
     private Loads() {}
@@ -68,7 +70,12 @@ public final class Loads {
 
     /** Waits for the first answer of the target, so that connecting is not measured. */
     public static void awaitAnswer(Target target) throws InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + PATIENCE.toNanos();
+        awaitAnswer(target, PATIENCE);
+    }
+
+    /** The same for nodes that may not run at all. */
+    public static void awaitAnswer(Target target, Duration patience) throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         while (true) {
             CountDownLatch answered = new CountDownLatch(1);
             AtomicReference<@Nullable String> failure = new AtomicReference<>("NO_ANSWER");
@@ -92,7 +99,7 @@ public final class Loads {
             if (System.nanoTime() > giveUpAtNanos) {
                 throw new CommandFailure(
                         ExitCode.CANNOT_CONNECT,
-                        "no answer within " + PATIENCE.toSeconds() + " s: " + reason,
+                        "no answer within " + patience.toSeconds() + " s: " + reason,
                         "check that the nodes run: kvctl ping");
             }
             Thread.sleep(RETRY_MILLIS);

@@ -28,6 +28,7 @@ public record Measurement(
         double serverCpuMicros,
         double clientCpuMicros) {
 
+    private static final long POLL_MILLIS = 10;
     private static final @Nullable OperatingSystemMXBean SYSTEM =
             ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean bean ? bean : null;
 
@@ -35,6 +36,18 @@ public record Measurement(
     public static Measurement take(Load load, ServerProcesses servers, Duration duration) throws InterruptedException {
         Begun begun = begin(load, servers);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+        return begun.end();
+    }
+
+    /** The same, but a stall that covers the whole duration prolongs it until an operation succeeds, by at most {@code patience}. */
+    public static Measurement takeWithASuccess(Load load, ServerProcesses servers, Duration duration, Duration patience)
+            throws InterruptedException {
+        Begun begun = begin(load, servers);
+        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+        long dueNanos = System.nanoTime();
+        while (!load.recording().hasSuccess() && System.nanoTime() - dueNanos < patience.toNanos()) {
+            Thread.sleep(POLL_MILLIS);
+        }
         return begun.end();
     }
 

@@ -9,8 +9,17 @@ import java.util.concurrent.TimeUnit;
  * faster than the disk; never for measuring, since it may write a key twice. Does not close its target.
  */
 public final class PatientTarget implements Target {
-    private static final Set<String> PASSING =
-            Set.of("OVERLOADED", "DEADLINE", "QUORUM_NOT_MET", "NOT_ENOUGH_REPLICAS_ALIVE");
+    /** The last two are codes of gRPC, which etcd also gives while it elects a leader. */
+    private static final Set<String> PASSING = Set.of(
+            "OVERLOADED",
+            "DEADLINE",
+            "QUORUM_NOT_MET",
+            "NOT_ENOUGH_REPLICAS_ALIVE",
+            "OUTCOME_UNKNOWN",
+            "NODE_DRAINING",
+            "DEADLINE_EXCEEDED",
+            "UNAVAILABLE");
+
     private static final long PAUSE_MILLIS = 100;
     /** Nodes that fail an operation for so long do not recover, so no further one is retried. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -23,6 +32,11 @@ public final class PatientTarget implements Target {
         this.target = target;
     }
 
+    /** Whether busy nodes fail operations for this reason. */
+    public static boolean mayPass(String reason) {
+        return PASSING.contains(reason);
+    }
+
     @Override
     public void start(Operation operation, byte[] key, Completion completion) {
         attempt(operation, key, completion, System.nanoTime());
@@ -30,7 +44,7 @@ public final class PatientTarget implements Target {
 
     private void attempt(Operation operation, byte[] key, Completion completion, long beganNanos) {
         target.start(operation, key, failure -> {
-            if (failure == null || givenUp || !PASSING.contains(failure)) {
+            if (failure == null || givenUp || !mayPass(failure)) {
                 completion.completed(failure);
             } else if (System.nanoTime() - beganNanos > PATIENCE_NANOS) {
                 givenUp = true;

@@ -22,6 +22,7 @@ public final class Recording {
     private final ConcurrentHashMap<String, LongAdder> failures = new ConcurrentHashMap<>();
     private final LongAdder started = new LongAdder();
     private final LongAdder ended = new LongAdder();
+    private volatile boolean hasSuccess;
 
     /** Has the precision of the recorded times, so they can be added to it. */
     public static Histogram emptyHistogram() {
@@ -37,6 +38,14 @@ public final class Recording {
         ended.increment();
         service.recordValue(Math.min(LONGEST_NANOS, endNanos - startNanos));
         response.recordValue(Math.min(LONGEST_NANOS, endNanos - intendedNanos));
+        if (!hasSuccess) {
+            hasSuccess = true;
+        }
+    }
+
+    /** Since the last call of {@link #take}. */
+    boolean hasSuccess() {
+        return hasSuccess;
     }
 
     public void failure(String reason) {
@@ -96,6 +105,8 @@ public final class Recording {
                 taken.put(entry.getKey(), count);
             }
         }
-        return new Interval(service.getIntervalHistogram(), response.getIntervalHistogram(), taken);
+        Interval interval = new Interval(service.getIntervalHistogram(), response.getIntervalHistogram(), taken);
+        hasSuccess = false;
+        return interval;
     }
 }

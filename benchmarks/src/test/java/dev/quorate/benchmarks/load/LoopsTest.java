@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.benchmarks.load.Target.Operation;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -144,7 +146,7 @@ class LoopsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"OVERLOADED", "DEADLINE"})
+    @ValueSource(strings = {"OVERLOADED", "DEADLINE", "OUTCOME_UNKNOWN", "UNAVAILABLE"})
     void fillingRetriesWritesThatBusyNodesHaveFailed(String reason) throws Exception {
         AtomicInteger refusals = new AtomicInteger(2);
         ConcurrentLinkedQueue<String> written = new ConcurrentLinkedQueue<>();
@@ -163,6 +165,37 @@ class LoopsTest {
         };
         Loads.fill(busy, 5, 8);
         assertThat(written).containsExactlyInAnyOrder("k000000000000005", "k000000000000006", "k000000000000007");
+    }
+
+    @Test
+    void aMeasurementWithoutAnswersGoesOnUntilTheFirstSuccess() throws Exception {
+        ClosedLoop loop = new ClosedLoop(new Stalled(), List.of());
+        loop.recording().success(0, 0, 1);
+        FutureTask<Measurement> measured = new FutureTask<>(() ->
+                Measurement.takeWithASuccess(loop, new ServerProcesses(List.of()), Duration.ZERO, Duration.ofHours(1)));
+        Thread measuring = new Thread(measured);
+        measuring.start();
+
+        Awaitility.await().until(() -> measured.isDone() || measuring.getState() == Thread.State.TIMED_WAITING);
+        loop.recording().success(0, 0, 1);
+
+        assertThat(measured.get().operations()).isEqualTo(1);
+    }
+
+    @Test
+    void aMeasurementOfNodesThatNeverAnswerEnds() throws Exception {
+        ClosedLoop loop = new ClosedLoop(new Stalled(), List.of());
+
+        Measurement measured =
+                Measurement.takeWithASuccess(loop, new ServerProcesses(List.of()), Duration.ZERO, Duration.ofMillis(1));
+
+        assertThat(measured.operations()).isZero();
+    }
+
+    @Test
+    void theWaitForAFirstAnswerEndsWithThePatienceOfItsCaller() {
+        assertThatThrownBy(() -> Loads.awaitAnswer(new Stalled(), Duration.ZERO))
+                .hasMessageContaining("no answer within 0 s");
     }
 
     /** A closed loop would count a stall as one slow operation, and not as a delay of hundreds of users. */
