@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Mode;
@@ -136,7 +137,7 @@ final class BackupIT {
         ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, seed);
         Cluster cluster = Cluster.start(folder.resolve(name), FULL ? plan : plan.inThisJvm());
         try {
-            cluster.upgrade();
+            StalledPeers.upgrade(cluster);
             return cluster;
         } catch (RuntimeException failed) {
             cluster.close();
@@ -220,7 +221,10 @@ final class BackupIT {
         Orphans.started(create);
         try {
             await().atMost(PATIENCE)
-                    .until(() -> !create.isAlive() || Files.exists(backup.resolve("part-2-0000.zst.tmp")));
+                    .until(() -> !create.isAlive()
+                            // A stalled test could miss the time for which the part is unfinished.
+                            || Files.exists(backup.resolve("part-2-0000.zst.tmp"))
+                            || Files.exists(backup.resolve("part-2-0000.zst")));
         } finally {
             create.destroyForcibly().waitFor();
         }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
@@ -185,5 +186,8 @@ final class BulkData {
     void succeeds(String command) {
         Ended ended = kvctl(command);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
+        if (command.startsWith("bucket create")) {
+            StalledPeers.awaitChanges(cluster);
+        }
     }
 }

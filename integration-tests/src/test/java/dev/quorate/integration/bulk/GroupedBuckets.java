@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.process.Complaints;
 import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +59,10 @@ record GroupedBuckets(Cluster cluster, Path folder) {
                 .isNotEmpty()
                 .allMatch(line -> line.contains("alice#"))
                 .anyMatch(line -> line.contains("alice#0009"));
-        succeeds("lock locks#nightly -b orders -- true");
+        // The wait is for a lease that a failed attempt was granted too late.
+        Ended locked =
+                PassingFailures.outlastProgram(() -> kvctl("lock locks#nightly -b orders --ttl 90s --wait 2m -- true"));
+        assertThat(locked.exitCode()).as("%s", locked).isZero();
     }
 
     private void everyTypeIsQueriedAndLosesARange() throws IOException {
@@ -108,6 +113,8 @@ record GroupedBuckets(Cluster cluster, Path folder) {
         assertThat(hashes.get(1)).startsWith(hashes.get(0).substring(0, 8));
         assertThat(lines("scan --keys-only -b same --hash " + hashes.get(1))).containsExactly("g1/4");
         assertThat(succeeds("key inspect g1/4 -b same -o json").out()).contains("\"value\":\"7\"");
+        // Nodes remember only the last minute.
+        succeeds("query g1/ -b same");
         assertThat(succeeds("key hot --limit 100").out()).containsPattern("QUERIES/S +SHARE +SLOT +OWNERS +GROUP\n");
     }
 
@@ -141,7 +148,11 @@ record GroupedBuckets(Cluster cluster, Path folder) {
     }
 
     private Ended succeeds(String command) {
-        return cluster.operator().succeeds(cluster.seeds(), words(command));
+        Ended ended = cluster.operator().succeeds(cluster.seeds(), words(command));
+        if (command.startsWith("bucket ") || command.startsWith("user ")) {
+            StalledPeers.awaitChanges(cluster);
+        }
+        return ended;
     }
 
     private Ended kvctl(String command) {

@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -302,6 +303,10 @@ final class ImportIT {
     }
 
     private Ended kvctl(String command) {
-        return cluster.operator().succeeds(cluster.seeds(), command.split(" "));
+        Ended ended = cluster.operator().succeeds(cluster.seeds(), command.split(" "));
+        if (command.startsWith("bucket create")) {
+            StalledPeers.awaitChanges(cluster);
+        }
+        return ended;
     }
 }

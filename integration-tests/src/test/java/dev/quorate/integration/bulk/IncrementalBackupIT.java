@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
@@ -249,7 +250,7 @@ final class IncrementalBackupIT {
 
     /** A word that begins with {@code @} names a folder of this test. */
     private Programs.Ended kvctl(String command) {
-        return cluster.operator()
+        Programs.Ended ended = cluster.operator()
                 .succeeds(
                         cluster.seeds(),
                         Stream.of(command.split(" ", -1))
@@ -257,5 +258,7 @@ final class IncrementalBackupIT {
                                         ? folder.resolve(word.substring(1)).toString()
                                         : word)
                                 .toArray(String[]::new));
+        StalledPeers.awaitChanges(cluster);
+        return ended;
     }
 }

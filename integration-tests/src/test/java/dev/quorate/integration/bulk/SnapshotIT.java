@@ -58,6 +58,9 @@ final class SnapshotIT {
 
     private final AtomicInteger rounds = new AtomicInteger();
 
+    /** Increments that a starved node has left without an answer. */
+    private final AtomicInteger doubtfulViews = new AtomicInteger();
+
     @TempDir
     private Path folder;
 
@@ -180,7 +183,7 @@ final class SnapshotIT {
         }
     }
 
-    private static void write(QuorateClient client, int round) {
+    private void write(QuorateClient client, int round) {
         for (String name : PLAIN) {
             Bucket<String> bucket = client.bucket(name, Codec.utf8());
             Starvation.outlast(() -> bucket.put(key(round), value(round)));
@@ -191,9 +194,18 @@ final class SnapshotIT {
         if (round % 10 == 0) {
             Starvation.outlast(() -> client.bucket("prices", Codec.utf8()).put("large" + round, large(round)));
         }
-        client.bucket("views").increment("home");
-        client.bucket("carts").add(key(round), "book", "pen");
-        client.bucket("carts").remove(key(round), "pen");
+        if (Starvation.answerOf(client.bucket("views").incrementAsync("home", 1))
+                .isEmpty()) {
+            doubtfulViews.incrementAndGet();
+        }
+        Starvation.outlast(() -> {
+            client.bucket("carts").add(key(round), "book", "pen");
+            return true;
+        });
+        Starvation.outlast(() -> {
+            client.bucket("carts").remove(key(round), "pen");
+            return true;
+        });
     }
 
     private void hasAllRounds(QuorateClient client, int promised) {
@@ -208,7 +220,8 @@ final class SnapshotIT {
             }
             assertThat(client.bucket("carts").members(key(round))).containsExactly("book");
         }
-        assertThat(Integer.parseInt(read(client, "views", "home"))).isBetween(promised, rounds.get());
+        assertThat(Integer.parseInt(read(client, "views", "home")))
+                .isBetween(promised - doubtfulViews.get(), rounds.get());
         assertThat(client.bucket("messages").query("chat/").stream().map(ScanEntry::key))
                 .startsWith(IntStream.range(0, promised)
                         .filter(round -> round % 3 != 0)

@@ -66,7 +66,7 @@ class OwnAuthorityIT {
         aNodesCertificateReplacesTheLostToken();
 
         try (QuorateClient client = shop()) {
-            client.bucket("default").put("k", "v".getBytes(StandardCharsets.UTF_8));
+            Starvation.outlast(() -> client.bucket("default").put("k", "v".getBytes(StandardCharsets.UTF_8)));
             succeeds("sec1 $A/tls; node $A a2; pkcs1 $B/tls; node $B b2");
             nodes.forEach(node -> node.awaitLine("2, O=Example, valid until"));
             client.bucket("default").put("open", new byte[0]);

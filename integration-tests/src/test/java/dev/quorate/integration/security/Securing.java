@@ -9,7 +9,9 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,6 +30,7 @@ public final class Securing {
     private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/operate/security.md");
     private static final Pattern BLOCK = Pattern.compile("(?m)(^    kvctl .*\\n)+");
 
+    private static final String STATUS = "kvctl cluster status";
     private static final int OPERATIONS = 100;
 
     private final Trial trial;
@@ -82,13 +86,14 @@ public final class Securing {
         documented("user add");
         reconnect("clients get TLS and a token", withToken());
         forgotten.bucket("default").get("k");
-        Ended refused = shell("kvctl cluster status\nkvctl cluster secure");
-        Complaints.assertComplains(
-                refused, 6, "plaintext: 127.0.0.1", "without credentials: 127.0.0.1", "would be cut off");
+        Ended status = shell(STATUS);
+        Ended refused = shell("kvctl cluster secure");
+        Complaints.assertComplains(refused, 6, "would be cut off");
+        assertThat(status.said() + refused.said()).contains("plaintext: 127.0.0.1", "without credentials: 127.0.0.1");
         forgotten.close();
 
         trial.phase("TLS and credentials are required");
-        assertThat(documented("cluster secure").err()).contains("requires TLS now");
+        assertThat(documented("cluster secure")).contains("requires TLS now");
         reconnect(
                 "clients use a certificate",
                 builder -> builder.ca(folder.resolve("ca.crt")).certificate(folder.resolve("shop.pem")));
@@ -147,19 +152,26 @@ public final class Securing {
         }
     }
 
-    /** Runs the block of the page that holds these words. */
-    private Ended documented(String words) throws IOException, InterruptedException {
+    /** Runs the block of the page that holds these words, and returns its output. */
+    private String documented(String words) {
         String block = blocksLeft.stream()
                 .filter(each -> each.contains(words))
                 .findFirst()
                 .orElseThrow();
         blocksLeft.remove(block);
-        Ended ended = shell(block);
-        assertThat(ended.exitCode()).as("%s%s", block, ended.said()).isZero();
-        return ended;
+        StringBuilder said = new StringBuilder();
+        for (String line : block.lines().toList()) {
+            Ended ended = shell(line.strip());
+            assertThat(ended.exitCode()).as("%s", ended).isZero();
+            said.append(ended.said());
+        }
+        if (said.indexOf("did not confirm") >= 0) {
+            StalledPeers.awaitChanges(cluster);
+        }
+        return said.toString();
     }
 
-    private Ended shell(String script) throws IOException, InterruptedException {
+    private Ended shell(String line) {
         Map<String, String> environment = Map.of(
                 "KVCTL_ENDPOINTS",
                 cluster.seeds(),
@@ -169,6 +181,7 @@ public final class Securing {
                 "30s",
                 "XDG_CACHE_HOME",
                 folder.resolve("cache").toString());
-        return Script.run(script, folder, environment);
+        Callable<Ended> run = () -> Script.run(line, folder, environment);
+        return line.equals(STATUS) ? PassingFailures.statusOfAllNodes(run) : StalledPeers.outlast(run);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Empty;
 import dev.quorate.certificates.Authority;
 import dev.quorate.server.access.MethodRights;
+import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
@@ -17,7 +18,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A caller on the node's machine who has neither a token nor a certificate. */
@@ -60,7 +60,7 @@ public record Stranger(String host, Authority trusted) {
                 .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                 .setFullMethodName(name)
                 .build();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(Patience.LIMIT);
         try {
             var unused = ClientCalls.blockingServerStreamingCall(channel, method, options, Empty.getDefaultInstance())
                     .hasNext();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -13,8 +14,13 @@ import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -72,9 +78,14 @@ final class UsersIT {
         Ended added = succeeds("user add root --admin");
         assertThat(added.out()).matches("qt_[A-Za-z0-9_-]{43}\n");
         assertThat(added.err()).contains("shown once", "kvctl user rm anonymous");
-        assertThat(succeeds("user rm anonymous").err()).doesNotContain("warning");
-        assertThat(fails(7, "", "user ls")).contains("TOKEN_UNKNOWN");
+        // A node that refuses the command afterwards has confirmed it. Only the node that was asked is sure not to
+        // count as stalled.
+        Ended removed = kvctl("", "user rm anonymous -e " + cluster.seeds(List.of(1)));
+        assertThat(removed.exitCode()).as("%s", removed).isZero();
+        assertThat(removed.err()).doesNotContainPattern("warning: (?!n[23][ ,])");
         admin = added.out().strip();
+        awaitStalledNodes(removed);
+        assertThat(fails(7, "", "user ls")).contains("TOKEN_UNKNOWN");
     }
 
     private void rightsHoldAndChange(String shop) {
@@ -162,9 +173,35 @@ final class UsersIT {
     }
 
     private Ended succeeds(String line) {
-        Ended ended = kvctl(admin, line);
+        Ended ended = StalledPeers.outlast(() -> kvctl(admin, line));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
+        awaitStalledNodes(ended);
         return ended;
+    }
+
+    /** Unless the command warns of a node, all must have its change already. */
+    private void awaitStalledNodes(Ended change) {
+        if (change.err().contains("did not confirm")) {
+            StalledPeers.awaitChanges(cluster, this::ringVersionOf);
+        }
+    }
+
+    private long ringVersionOf(ClusterNode node) {
+        Metadata headers = new Metadata();
+        if (!admin.isEmpty()) {
+            headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + admin);
+        }
+        try {
+            return Changes.ask(
+                            node,
+                            stub -> stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                                    .getCluster(GetClusterRequest.getDefaultInstance()))
+                    .getRingVersion();
+        } catch (StatusRuntimeException refused) {
+            // It does not even know the administrator yet.
+            assertThat(Starvation.reasonOf(refused)).as("%s", refused).isEqualTo("TOKEN_UNKNOWN");
+            return 0;
+        }
     }
 
     private String fails(int exitCode, String token, String line) {

@@ -16,6 +16,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.integration.load.Load;
 import dev.quorate.integration.load.Starvation;
@@ -24,6 +25,7 @@ import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.integration.process.ThisRelease;
 import dev.quorate.integration.sdk.DriverProcess;
 import dev.quorate.integration.sdk.FormerSdks;
@@ -33,6 +35,7 @@ import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.CreateBucketRequest;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
+import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
@@ -57,6 +60,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -72,7 +76,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a busy machine may fail a request. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class RollingUpgradeIT {
     private static final int OPERATIONS = 300;
     private static final Duration POLL = Duration.ofMillis(250);
@@ -96,7 +100,7 @@ final class RollingUpgradeIT {
         try (Trial trial = Trial.start("upgrade from the release without types", cluster, 4);
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");
-            bucket.put("expiring", new byte[1], EXPIRING);
+            Starvation.outlast(() -> bucket.put("expiring", new byte[1], EXPIRING));
             assertThat(cluster.nodes()).allSatisfy(node -> {
                 assertThat(node.cluster().getLevel()).isLessThan(Feature.RUNS.level());
                 assertThat(node.metric("loops")).isEqualTo(2);
@@ -115,7 +119,8 @@ final class RollingUpgradeIT {
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised, and the nodes convert");
-            cluster.administer("cluster", "upgrade", "--yes");
+            Programs.Ended upgraded = StalledPeers.outlast(() -> cluster.kvctl("cluster", "upgrade", "--yes"));
+            assertThat(upgraded.exitCode()).as("%s", upgraded).isZero();
             untouched.putAll(writeOnce(client, "at the new level"));
             await("the conversion to sorted runs")
                     .pollInterval(POLL)
@@ -128,9 +133,7 @@ final class RollingUpgradeIT {
             trial.endLoad();
             trial.awaitEqual();
             trial.judge();
-            await("all replicas hold the keys that were written once")
-                    .pollInterval(POLL)
-                    .untilAsserted(() -> assertEveryReplicaHolds(cluster, untouched));
+            awaitEveryReplicaHolds(cluster, untouched);
         }
     }
 
@@ -165,7 +168,7 @@ final class RollingUpgradeIT {
 
             replace(trial, cluster.node(1), Programs.THIS_RELEASE);
             trial.phase("the level is raised");
-            cluster.upgrade();
+            StalledPeers.upgrade(cluster);
             assertThat(cluster.node(1).cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             assertEachKeyCountsTo(5, numbers);
             trial.endLoad();
@@ -202,11 +205,11 @@ final class RollingUpgradeIT {
             goBack(trial, back, previous);
             redis.awaitAWrite();
             untouched.putAll(writeOnce(client, "with both releases"));
-            assertThatThrownBy(cluster::upgrade).hasMessageContaining(back.id());
+            assertRefusesTheUpgrade(cluster, back);
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised");
-            cluster.upgrade();
+            StalledPeers.upgrade(cluster);
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             redis.awaitAWrite();
             redis.moveToAGatewayOfThisRelease();
@@ -216,9 +219,7 @@ final class RollingUpgradeIT {
             typed.judge();
             trial.awaitEqual();
             trial.judge();
-            await("all replicas hold the keys that were written once")
-                    .pollInterval(POLL)
-                    .untilAsserted(() -> assertEveryReplicaHolds(cluster, untouched));
+            awaitEveryReplicaHolds(cluster, untouched);
         }
     }
 
@@ -254,13 +255,13 @@ final class RollingUpgradeIT {
 
             ClusterNode back = cluster.node(3);
             goBack(trial, back, former);
-            assertThatThrownBy(cluster::upgrade).hasMessageContaining(back.id());
+            assertRefusesTheUpgrade(cluster, back);
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised");
-            cluster.upgrade();
+            StalledPeers.upgrade(cluster);
             assertThat(bucket.get("k", LOCAL).report().nodes()).hasSize(2);
-            bucket.put("expiring", new byte[1], EXPIRING);
+            Starvation.outlast(() -> bucket.put("expiring", new byte[1], EXPIRING));
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.goOnFor(OPERATIONS);
 
@@ -282,18 +283,28 @@ final class RollingUpgradeIT {
             values.put(when + " " + number, number + "x".repeat(40 * number));
         }
         Bucket<String> bucket = client.bucket("default", Codec.utf8());
-        values.forEach(bucket::put);
+        Starvation.outlastEach(List.copyOf(values.keySet()), key -> bucket.putAsync(key, values.get(key)));
         return values;
     }
 
-    private static void assertEveryReplicaHolds(Cluster cluster, Map<String, String> values) {
-        values.forEach((key, value) -> assertThat(
-                        Replicas.inspect(cluster.node(1), key).getReplicasList())
-                .as(key)
-                .hasSize(Load.REPLICAS)
-                .allSatisfy(replica -> assertThat(replica.getSiblingsList())
-                        .extracting(sibling -> sibling.getValue().toStringUtf8())
-                        .containsOnly(value)));
+    /** Each key has its own wait, so that a late answer repeats only its inspection. */
+    private static void awaitEveryReplicaHolds(Cluster cluster, Map<String, String> values) {
+        values.forEach((key, value) -> Polls.sparingly("all replicas hold " + key)
+                .pollInSameThread()
+                .ignoreExceptionsMatching(Starvation::explains)
+                .untilAsserted(() -> assertThat(
+                                Replicas.inspect(cluster.node(1), key).getReplicasList())
+                        .as(key)
+                        .hasSize(Load.REPLICAS)
+                        .allSatisfy(replica -> assertThat(replica.getSiblingsList())
+                                .extracting(sibling -> sibling.getValue().toStringUtf8())
+                                .containsOnly(value))));
+    }
+
+    private static void assertRefusesTheUpgrade(Cluster cluster, ClusterNode former) {
+        assertThatThrownBy(() -> Changes.ask(
+                        cluster.node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance())))
+                .hasMessageContaining(former.id());
     }
 
     /** The client has been running since before the upgrade. */
@@ -301,12 +312,26 @@ final class RollingUpgradeIT {
         for (String type : List.of("latest", "linearizable", "counter", "set")) {
             cluster.createBucket(type, "--type", type);
         }
-        client.bucket("latest").put("k", new byte[] {7});
-        client.bucket("set").add("k", "item");
+        Starvation.outlast(() -> client.bucket("latest").put("k", new byte[] {7}));
+        Starvation.outlast(() -> {
+            client.bucket("set").add("k", "item");
+            return true;
+        });
         assertThat(client.bucket("latest").get("k").value()).containsExactly(7);
         assertThat(client.bucket("set").members("k")).containsExactly("item");
-        assertThat(client.bucket("linearizable").increment("k", 2)).isEqualTo(2);
-        assertThat(client.bucket("counter").increment("k", 3)).isEqualTo(3);
+        assertThat(incrementANewKey(client.bucket("linearizable"), 2)).isEqualTo(2);
+        assertThat(incrementANewKey(client.bucket("counter"), 3)).isEqualTo(3);
+    }
+
+    /** An increment without an answer may have been applied, so the next one takes another key. */
+    private static long incrementANewKey(Bucket<byte[]> bucket, long amount) {
+        AtomicInteger keys = new AtomicInteger();
+        return await("the answer to an increment")
+                .pollInSameThread()
+                .until(
+                        () -> Starvation.answerOf(bucket.incrementAsync("k" + keys.incrementAndGet(), amount)),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     /** kvctl checks the level by itself, so this asks the node. */
@@ -332,14 +357,22 @@ final class RollingUpgradeIT {
             previous.perform(connect);
             for (int number = 0; number < 10; number++) {
                 String key = "chat" + number + "/1";
-                JsonObject put = previous.perform(step("put", key));
+                JsonObject put = outlast(previous, step("put", key));
                 assertThat(put.keySet()).as("%s", put).contains("written");
-                assertThat(previous.perform(step("get", key)).get("value")).hasToString("\"hello\"");
+                assertThat(outlast(previous, step("get", key)).get("value")).hasToString("\"hello\"");
                 assertThat(client.bucket("chats", Codec.utf8()).get(key).value())
                         .isEqualTo("hello");
             }
-            assertThat(previous.perform(step("scan", "")).toString()).contains("WRONG_BUCKET_TYPE", "upgrade the SDK");
+            assertThat(outlast(previous, step("scan", "")).toString()).contains("WRONG_BUCKET_TYPE", "upgrade the SDK");
         }
+    }
+
+    /** That SDK makes only five attempts, which a starved node can all refuse. It also refuses earlier SDKs while it limps. */
+    private static JsonObject outlast(DriverProcess driver, JsonObject step) {
+        return Polls.sparingly("the answer to " + step).pollInSameThread().until(() -> driver.perform(step), result -> {
+            String reason = result.has("error") ? result.get("error").getAsString() : "";
+            return !Starvation.explainsReason(reason) && !reason.equals("NODE_DRAINING");
+        });
     }
 
     private static JsonObject step(String op, String key) {

@@ -9,10 +9,12 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -277,7 +279,7 @@ final class StorageFormatIT {
             new Thread(upgrade).start();
             await().pollInterval(Duration.ofMillis(100)).until(() -> {
                 String key = "meanwhile-" + written.size();
-                store.put(key, key);
+                Starvation.outlast(() -> store.put(key, key));
                 written.add(key);
                 return upgrade.isDone()
                         && upgrade.get() != null
@@ -285,7 +287,7 @@ final class StorageFormatIT {
             });
             for (String key : written) {
                 assertThat(store.get(key).value()).isEqualTo(key);
-                store.delete(key);
+                Starvation.outlast(() -> store.delete(key));
             }
         }
     }
@@ -293,7 +295,7 @@ final class StorageFormatIT {
     private String kvctl(String... arguments) {
         Map<String, String> environment =
                 Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", Patience.LIMIT.toSeconds() + "s");
-        Ended ended = InProcessKvctl.run(folder, environment, arguments);
+        Ended ended = StalledPeers.outlast(() -> InProcessKvctl.run(folder, environment, arguments));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended.out();
     }

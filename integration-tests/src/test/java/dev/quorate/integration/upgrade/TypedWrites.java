@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.load.Starvation;
-import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -15,16 +14,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes to a bucket of each type but {@code siblings} until it is judged. Every key is written once, so no later write can hide a lost one. Only a busy
  * machine may fail a write.
  */
 final class TypedWrites implements AutoCloseable {
-    private static final WriteOptions WRITES = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
 
     /** Leaves the processor to the nodes that start. */
     private static final long PAUSE_MILLIS = 150;
+
+    /** On a slow machine the pause grows to so many times the duration of the last writes. */
+    private static final int PAUSE_IN_ROUNDS = 4;
+
+    private static final long LONGEST_PAUSE_MILLIS = 1_000;
 
     private final Bucket<String> latest;
     private final Bucket<String> linearizable;
@@ -55,18 +59,20 @@ final class TypedWrites implements AutoCloseable {
         List<Integer> written = new ArrayList<>();
         for (int number = 0; !stopped; number++) {
             String key = "once" + number;
+            long beganNanos = System.nanoTime();
             try {
-                latest.put(key, key, WRITES);
-                linearizable.put(key, key, WRITES);
-                counters.increment(key, number + 1, WRITES);
-                sets.updateSet(key, List.of(key), List.of(), WRITES);
+                latest.put(key, key);
+                linearizable.put(key, key);
+                counters.increment(key, number + 1);
+                sets.updateSet(key, List.of(key), List.of(), WriteOptions.DEFAULT);
                 written.add(number);
             } catch (QuorateException failure) {
                 if (!Starvation.explains(failure)) {
                     throw failure;
                 }
             }
-            Thread.sleep(PAUSE_MILLIS);
+            long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+            Thread.sleep(Math.min(LONGEST_PAUSE_MILLIS, Math.max(PAUSE_MILLIS, PAUSE_IN_ROUNDS * tookMillis)));
         }
         return written;
     }
