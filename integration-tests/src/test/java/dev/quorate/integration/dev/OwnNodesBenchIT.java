@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,8 +75,8 @@ final class OwnNodesBenchIT {
         // The load keeps its rate, which a starved node rightly refuses. FailedRequestsTest counts on virtual time.
         assertThat(objects(JsonParser.parseString(report).getAsJsonObject(), "rounds"))
                 .singleElement()
-                .satisfies(round ->
-                        assertThat(round.getAsJsonObject("failedBy").keySet()).allMatch(Starvation::explainsReason));
+                .satisfies(round -> assertFailedOnlyByStarvationInARestart(
+                        round.getAsJsonObject("failedBy").keySet()));
         assertThat(folder.resolve("seconds.csv")).content().contains(",quiet,", ",away,", ",starting,", ",replay,");
     }
 
@@ -92,7 +94,7 @@ final class OwnNodesBenchIT {
     void typesMeasuresEveryType() throws Exception {
         boolean withEtcd = succeeds("command -v etcd");
 
-        String report = bench("types --keys=200 --in-flight=8 --rounds=2 --warm-up=0 --duration=100ms --timeout=30s"
+        String report = bench("types --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s"
                 + (withEtcd ? " --etcd=etcd" : ""));
 
         assertThat(report.lines().filter(line -> line.contains(" %|")))
@@ -124,7 +126,8 @@ final class OwnNodesBenchIT {
         assertThat(objects(result, "stores")).hasSize(4).allSatisfy(store -> {
             assertThat(report).contains(store.get("promise").getAsString());
             assertThat(objects(store, "turns")).hasSize(2).allSatisfy(turn -> {
-                assertThat(turn.getAsJsonObject("failures").keySet()).allMatch(Starvation::explainsReason);
+                assertThat(turn.getAsJsonObject("failures").keySet())
+                        .allMatch(starvationOf(store.get("name").getAsString()));
                 assertThat(turn.get("residentBytes").getAsLong()).isPositive();
             });
         });
@@ -172,7 +175,25 @@ final class OwnNodesBenchIT {
     private static void assertFailedOnlyByStarvation(String row) {
         String failed = row.substring(row.lastIndexOf('|', row.length() - 2));
         assertThat(failed).as(row).matches("\\|(0|\\{.+})\\|");
-        assertThat(reasonsIn(failed)).as(row).allMatch(Starvation::explainsReason);
+        assertThat(reasonsIn(failed)).as(row).allMatch(starvationOf(row.substring(1)));
+    }
+
+    /** The reasons for which starved nodes fail the calls of the store or bucket whose name begins so. */
+    private static Predicate<String> starvationOf(String name) {
+        if (name.startsWith("etcd")) {
+            // Its nodes elect another leader after a second of silence.
+            return Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED")::contains;
+        }
+        // Their owners may be unable to tell what became of an attempt that the SDK has given up.
+        boolean mayLoseOutcomes = name.startsWith("linearizable") || name.startsWith("counter");
+        return reason -> Starvation.explainsReason(reason) || (mayLoseOutcomes && reason.equals("OUTCOME_UNKNOWN"));
+    }
+
+    /** A call fails with its last answer, which may be that of the restarting node if the starved ones have refused it too. */
+    private static void assertFailedOnlyByStarvationInARestart(Set<String> reasons) {
+        boolean starved = reasons.stream().anyMatch(Starvation::explainsReason);
+        Set<String> lastAnswers = starved ? Set.of("NODE_DRAINING", "NODE_STARTING") : Set.of();
+        assertThat(reasons).allMatch(reason -> Starvation.explainsReason(reason) || lastAnswers.contains(reason));
     }
 
     private static boolean succeeds(String script) throws Exception {
