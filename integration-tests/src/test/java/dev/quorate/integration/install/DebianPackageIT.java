@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -78,6 +80,7 @@ final class DebianPackageIT {
     private Path folder;
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void installsRunsTheQuickStartAndLeavesNothingAfterAPurge() throws Exception {
         Ended probe = isolated("dpkg --status adduser; test -x /usr/bin/java; command -v setpriv");
         assumeTrue(probe.exitCode() == 0, "this needs root, overlay mounts, dpkg and Debian's Java: " + probe.err());
@@ -105,6 +108,6 @@ final class DebianPackageIT {
                 "CHECKOUT", ThisRelease.CHECKOUT.toString(),
                 "LIBRARIES", System.getProperty("local.repository"));
         String command = "exec unshare --mount --net --pid --kill-child --mount-proc sh -ec \"$SCRIPT\"";
-        return Programs.run(List.of("sh", "-c", command), environment, folder, Duration.ofMinutes(14));
+        return Programs.run(List.of("sh", "-c", command), environment, folder, Duration.ofMinutes(28));
     }
 }

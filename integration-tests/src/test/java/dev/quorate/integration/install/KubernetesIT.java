@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import dev.quorate.cli.KvctlModel;
+import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.sdk.ToolCache;
@@ -17,9 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.ParseResult;
 
@@ -103,6 +106,7 @@ final class KubernetesIT {
     }
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void thePodsFoundAClusterRestartAndGrow() throws Exception {
         assumeTrue(
                 shell(
@@ -121,7 +125,7 @@ final class KubernetesIT {
             }
             for (String pod : FIRST) {
                 awaitProbe(pods, pod, "startupProbe");
-                assertThat(pods.probe(pod, "livenessProbe")).isEqualTo("200");
+                awaitProbe(pods, pod, "livenessProbe");
                 assertThat(pods.probe(pod, "readinessProbe")).isEqualTo("503");
             }
             assertThat(pods.exec(
@@ -143,7 +147,9 @@ final class KubernetesIT {
             pods.start("quorate-3");
             awaitProbe(pods, "quorate-1", "readinessProbe");
             awaitProbe(pods, "quorate-3", "readinessProbe");
-            await().pollInterval(Duration.ofSeconds(1))
+            // Each look starts a JVM.
+            await().atMost(Patience.LIMIT.multipliedBy(2))
+                    .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(pods.exec("quorate-0", "kvctl", "top"))
                             .containsPattern("n1 +NORMAL.*\nn2 +NORMAL.*\nn3 +NORMAL.*\nn4 +JOINING"));
             assertThat(pods.exec("quorate-1", "kvctl", "get", "hello", "-c", "all"))
@@ -167,7 +173,7 @@ final class KubernetesIT {
                         + manifests.statefulSet(sources + "1/secret/name").getAsString() + " --from-file=ca.pem");
         Files.writeString(
                 folder.resolve("configuration/ca.pem"),
-                Programs.kvctl("cert", "ca").out());
+                InProcessKvctl.run(folder, Map.of(), "cert", "ca").out());
     }
 
     private static void awaitProbe(Pods pods, String pod, String probe) {

@@ -8,6 +8,7 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.cluster.SeededNode;
 import dev.quorate.integration.docs.ReadmeCommands;
 import dev.quorate.integration.process.DevPorts;
+import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -18,15 +19,19 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,13 +40,17 @@ import redis.clients.jedis.Jedis;
 
 /** The tar.gz, unpacked: its programs need nothing of the checkout. */
 @ExtendWith(DevPorts.class)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class PackageIT {
+    /** A script may wait for nodes as long as any test does, and start several JVMs without a class archive besides. */
+    private static final Duration PATIENCE = Patience.LIMIT.multipliedBy(3);
+
     @TempDir
     private Path folder;
 
-    private Ended run(String... command) throws IOException, InterruptedException {
+    private Map<String, String> environment() {
         // To record class archives would take longer than all the rest.
-        Map<String, String> environment = Map.of(
+        return Map.of(
                 "KVCTL_BUILD",
                 "never",
                 "KVCTL_OPTS",
@@ -52,7 +61,19 @@ final class PackageIT {
                 "30s",
                 "XDG_CACHE_HOME",
                 folder.toString());
-        return Programs.run(List.of(command), environment, folder, Patience.LIMIT);
+    }
+
+    private Ended run(String... command) throws IOException, InterruptedException {
+        return Programs.run(List.of(command), environment(), folder, PATIENCE);
+    }
+
+    /** For looking at the cluster and removing it, with commands that the package has run in another step. */
+    private Ended inThisJvm(String... arguments) {
+        Map<String, String> environment = new HashMap<>(environment());
+        environment.put("KVCTL_HOME", folder.resolve("bin").toString());
+        environment.put(
+                "XDG_STATE_HOME", Path.of("target/state").toAbsolutePath().toString());
+        return InProcessKvctl.run(folder, environment, arguments);
     }
 
     private String kvctl(String... arguments) {
@@ -64,9 +85,9 @@ final class PackageIT {
     }
 
     @AfterEach
-    void nothingIsLeftRunning() throws Exception {
+    void nothingIsLeftRunning() {
         if (Files.exists(folder.resolve(".quorate/dev"))) {
-            run("bin/kvctl", "dev", "down", "--wipe");
+            inThisJvm("dev", "down", "--wipe");
         }
     }
 
@@ -141,8 +162,7 @@ final class PackageIT {
             redis.select(1);
             assertThat(redis.exists("hello")).isFalse();
         }
-        assertThat(kvctl("get", "hello", "--bucket", "redis", "--timeout", "30s"))
-                .isEqualTo("world\n");
+        assertThat(inThisJvm("get", "hello", "--bucket", "redis").out()).isEqualTo("world\n");
 
         assertThat(run("bin/kvctl", "dev", "down").err()).contains("gateway stopped");
         assertThat(ProcessIdentity.of(first.get("redisPid").getAsLong())).isEmpty();
@@ -159,9 +179,8 @@ final class PackageIT {
         assertThat(folder.resolve(".quorate/dev")).doesNotExist();
     }
 
-    private JsonObject status() throws IOException, InterruptedException {
-        return JsonParser.parseString(
-                        run("bin/kvctl", "dev", "status", "-o", "json").out())
+    private JsonObject status() {
+        return JsonParser.parseString(inThisJvm("dev", "status", "-o", "json").out())
                 .getAsJsonObject();
     }
 }

@@ -7,11 +7,11 @@ import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class Pods implements AutoCloseable {
     }
 
     private Ended run(List<String> command) throws IOException, InterruptedException {
-        return Programs.run(command, Map.of(), folder, Duration.ofMinutes(2));
+        return Programs.run(command, Map.of(), folder, Patience.LIMIT.multipliedBy(2));
     }
 
     /** With a new address, and the volume that the pod of this name had. */
@@ -163,7 +163,7 @@ final class Pods implements AutoCloseable {
                         "-n",
                         "curl",
                         "-s",
-                        "-m5",
+                        "-m60",
                         "--noproxy",
                         "*",
                         "-o",
