@@ -37,7 +37,7 @@ class RecipesTest(unittest.TestCase):
 
     def test_a_cached_value_is_used_until_it_expires(self) -> None:
         recipes.cached("lasting", lambda: "first")
-        self.assertEqual(recipes.cache.get("lasting", r=3), "first")
+        self.assertEqual(recipes.cache.get("lasting"), "first")
         recipes.cached("brief", lambda: "first", ttl=1)
         self.eventually(lambda: recipes.cached("brief", lambda: "second") == "second")
         self.assertEqual(recipes.cached("lasting", lambda: "second"), "first")

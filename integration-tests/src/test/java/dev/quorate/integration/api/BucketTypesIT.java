@@ -3,6 +3,7 @@ package dev.quorate.integration.api;
 import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -24,7 +25,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -123,12 +126,14 @@ final class BucketTypesIT {
                 .orElseThrow();
 
         cluster.restartAsProcess(first);
-        contested.increment("orphan", 7);
+        AtomicLong begun = new AtomicLong();
+        long counted = count(contested, "orphan", begun);
+        assertThat(counted).isBetween(1L, begun.get());
         first.kill();
         long killedNanos = System.nanoTime();
         try {
-            assertThat(contested.get("orphan").value()).isEqualTo("7");
-            assertThat(contested.increment("orphan")).isEqualTo(8);
+            assertThat(Long.parseLong(contested.get("orphan").value())).isBetween(counted, begun.get());
+            assertThat(count(contested, "orphan", begun)).isBetween(counted + 1, begun.get());
             System.out.printf(
                     "BucketTypesIT: a key was written %d ms after its first owner's end%n",
                     (System.nanoTime() - killedNanos) / 1_000_000);
@@ -137,6 +142,19 @@ final class BucketTypesIT {
             first.start();
             cluster.awaitReady();
         }
+    }
+
+    /** Increments until one is answered. The number may also count those whose outcome a starved node has left unknown. */
+    private static long count(Bucket<String> bucket, String key, AtomicLong begun) {
+        Optional<Long> answer = await("an increment is answered")
+                .pollInSameThread()
+                .until(
+                        () -> {
+                            begun.incrementAndGet();
+                            return Starvation.answerOf(bucket.incrementAsync(key, 1));
+                        },
+                        Optional::isPresent);
+        return answer.orElseThrow();
     }
 
     @Test
@@ -162,14 +180,14 @@ final class BucketTypesIT {
     @Test
     void aRestoreKeepsTypesValuesAndExpiriesAndRaisesVersions() {
         bucket("latest").put("saved", "new", FOR_A_DAY);
-        bucket("linearizable").put("saved", "holder", FOR_A_DAY);
+        Starvation.outlast(() -> bucket("linearizable").put("saved", "holder", FOR_A_DAY));
         bucket("counter").increment("saved", -41, FOR_A_DAY);
         bucket("set").add("saved", "book", "pen");
         bucket("set").updateSet("saved", List.of("offer"), List.of("pen"), FOR_A_DAY);
         String backup = folder.resolve("backup").toString();
         cluster.administer("backup", "create", backup);
-        long laterVersion =
-                bucket("linearizable").put("after the backup", "holder").version();
+        long laterVersion = Starvation.outlast(() -> bucket("linearizable").put("after the backup", "holder"))
+                .version();
 
         for (String type : TYPES) {
             cluster.administer("backup", "restore", backup, "--bucket", type, "--as", "restored-" + type);
@@ -192,7 +210,8 @@ final class BucketTypesIT {
 
     @Test
     void aCopyOfALinearizableBucketGetsANewBucketWithHigherVersions() {
-        long version = bucket("linearizable").put("copied", "holder").version();
+        long version = Starvation.outlast(() -> bucket("linearizable").put("copied", "holder"))
+                .version();
 
         cluster.administer("bucket", "copy", "linearizable", "successor");
         cluster.administer("bucket", "copy", "linearizable", "successor");

@@ -2,6 +2,7 @@ package dev.quorate.integration.api;
 
 import static dev.quorate.integration.process.Complaints.wireReason;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.integration.cluster.Cluster;
@@ -140,12 +141,17 @@ final class NodeServicesIT {
     void aCallWithoutADeadlineGetsTheNodesOwn() throws Exception {
         cluster.links().cut(List.of(1), List.of(2));
         try {
-            String reason = wireReason(() -> cluster.node(1)
-                    .askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
-                            .get(GetRequest.newBuilder()
-                                    .setKey(ByteString.copyFromUtf8("k"))
-                                    .setOptions(ReadOptions.newBuilder().setR(3))
-                                    .build())));
+            GetRequest get = GetRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("k"))
+                    .setOptions(ReadOptions.newBuilder().setR(3))
+                    .build();
+            // A starved node refuses a call that it has not begun within half of that deadline.
+            String reason = await("a call that the node begins")
+                    .until(
+                            () -> wireReason(() -> cluster.node(1)
+                                    .askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
+                                            .get(get))),
+                            given -> !given.equals("OVERLOADED"));
             assertThat(reason).isIn("DEADLINE", "QUORUM_NOT_MET", "NOT_ENOUGH_REPLICAS_ALIVE");
         } finally {
             cluster.links().heal();

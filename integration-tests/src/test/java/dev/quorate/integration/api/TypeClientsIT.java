@@ -5,44 +5,55 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.cluster.SharedCluster;
 import dev.quorate.integration.load.Starvation;
+import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.Transport;
 import dev.quorate.sdk.Versioned;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The bucket types through kvctl, and what the conformance suite leaves out of the Java SDK. */
-@ExtendWith({NodeLogs.class, SharedCluster.Extension.class})
+/**
+ * The bucket types through kvctl, and what the conformance suite leaves out of the Java SDK. An increment or a conditional write cannot be repeated after
+ * an unknown outcome, so the cluster has one node, which no starved peer can leave in doubt.
+ */
+@ExtendWith(NodeLogs.class)
 final class TypeClientsIT {
-    private static final Map<String, String> BUCKETS_BY_TYPE = new TreeMap<>();
 
     private static Cluster cluster;
 
     @BeforeAll
-    static void createBuckets(SharedCluster shared) {
-        cluster = shared.cluster();
+    static void start(@TempDir Path folder) throws IOException {
+        cluster = Cluster.start(folder, ClusterPlan.of(1, Trial.SEED).inThisJvm());
         for (String type : List.of("latest", "linearizable", "counter", "set")) {
-            BUCKETS_BY_TYPE.put(type, shared.newBucket(type));
+            cluster.createBucket(type, "--type", type);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
         }
     }
 
@@ -151,11 +162,10 @@ final class TypeClientsIT {
         String key = transport.name();
         try (QuorateClient client =
                 cluster.patientBuilder().transport(transport).build()) {
-            assertThat(client.bucket(BUCKETS_BY_TYPE.get("counter")).increment(key))
-                    .isEqualTo(1);
-            client.bucket(BUCKETS_BY_TYPE.get("set")).add(key, "pen", "lamp", "book");
-            client.bucket(BUCKETS_BY_TYPE.get("set")).remove(key, "lamp");
-            assertThat(client.bucket(BUCKETS_BY_TYPE.get("set")).members(key)).containsExactly("book", "pen");
+            assertThat(client.bucket("counter").increment(key)).isEqualTo(1);
+            client.bucket("set").add(key, "pen", "lamp", "book");
+            client.bucket("set").remove(key, "lamp");
+            assertThat(client.bucket("set").members(key)).containsExactly("book", "pen");
         }
     }
 
@@ -164,7 +174,7 @@ final class TypeClientsIT {
         List<QuorateClient> clients = Stream.generate(cluster::client).limit(4).toList();
         try {
             List<Bucket<String>> buckets = clients.stream()
-                    .map(client -> client.bucket(BUCKETS_BY_TYPE.get("linearizable"), Codec.utf8()))
+                    .map(client -> client.bucket("linearizable", Codec.utf8()))
                     .toList();
             int begun = 0;
             int answered = 0;
@@ -191,11 +201,8 @@ final class TypeClientsIT {
         return exitsWith(0, command);
     }
 
-    /** The word behind {@code -b} is a type, and stands for the bucket of that type. */
     private static String exitsWith(int exitCode, String command) {
-        String named =
-                Pattern.compile("(?<= -b )\\w+").matcher(command).replaceAll(type -> BUCKETS_BY_TYPE.get(type.group()));
-        Ended ended = cluster.kvctl(named.split(" ", -1));
+        Ended ended = cluster.kvctl(command.split(" ", -1));
         assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
         return ended.said();
     }

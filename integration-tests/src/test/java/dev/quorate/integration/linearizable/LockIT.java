@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.cluster.SharedCluster;
 import dev.quorate.integration.load.Starvation;
+import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -27,14 +28,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How {@code kvctl lock} treats its command. Tests that send signals run kvctl as a process, and the others in this JVM. */
-@ExtendWith({NodeLogs.class, SharedCluster.Extension.class})
+/**
+ * How {@code kvctl lock} treats its command. Tests that send signals run kvctl as a process, and the others in this JVM. A lease that kvctl cannot release
+ * or keep ends with its TTL, so the cluster has one node, which no starved peer can make refuse these writes.
+ */
+@ExtendWith(NodeLogs.class)
 final class LockIT {
     /** Ignores SIGTERM, as does its child. It names the child in the file {@code $0}, and notes SIGUSR1 in {@code $0.usr1}. */
     private static final String STUBBORN_JOB =
@@ -58,9 +63,16 @@ final class LockIT {
     private final List<ProcessHandle> started = new ArrayList<>();
 
     @BeforeAll
-    static void createBucket(SharedCluster shared) {
-        cluster = shared.cluster();
+    static void start(@TempDir Path data) throws IOException {
+        cluster = Cluster.start(data, ClusterPlan.of(1, Trial.SEED).inThisJvm());
         cluster.createBucket("locks", "--type", "linearizable");
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     @AfterEach

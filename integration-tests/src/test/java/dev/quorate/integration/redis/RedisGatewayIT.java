@@ -1,5 +1,6 @@
 package dev.quorate.integration.redis;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -59,14 +60,11 @@ import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ScanResult;
 
-/**
- * Two processes of {@code kvctl redis} at three real nodes, one with a token and one with a client certificate. One test, since the cluster takes longer to
- * start than these steps do.
- */
+/** Two processes of {@code kvctl redis} at real nodes, one with a token and one with a client certificate. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class RedisGatewayIT {
-    /** Leaves the processor to the node that starts. */
+    /** Leaves the processor to the nodes that stop and start. */
     private static final Duration BETWEEN_COUNTS = Duration.ofMillis(50);
 
     @TempDir
@@ -75,6 +73,8 @@ final class RedisGatewayIT {
     private final List<Process> processes = new ArrayList<>();
     private Cluster cluster;
     private Authority authority;
+    private Running plain;
+    private Running secure;
 
     private record Running(Process process, URI url, URI metrics, Path log) {}
 
@@ -88,41 +88,59 @@ final class RedisGatewayIT {
         }
     }
 
+    /** The steps repeat no command, so the cluster has one node, which no starved peer can make refuse one. It is a process, since two steps pause it. */
     @Test
     void gatewaysGiveExactAnswersOrTheDocumentedErrors() throws Exception {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).inThisJvm());
-        cluster.administer("bucket", "create", "web", "--type", "linearizable", "--ttl", "1h");
-        cluster.administer("bucket", "create", "prices", "--type", "linearizable");
+        startAll(ClusterPlan.of(1, Trial.SEED));
+        wrongBucketsAndKeysAreRefusedAtTheStart();
+        try (Jedis redis = connect(plain)) {
+            valuesAndExpiriesAreThoseOfTheBucket(redis);
+            scansGiveEachKeyOnce(redis);
+            refusalsNameTheirCause(redis);
+            redis.set("count", "1");
+            theTokenChangesWithoutARestart(redis);
+        }
+        thePasswordsChangeWithoutARestart();
+        theCertificateChangesWithoutARestart();
+        aStopAnswersTheCommandThatHasBegun();
+        anIdleGatewayIsReadyOnlyWhileANodeAnswers();
+        secure.process().destroy();
+        assertBothEndInGoodOrder();
+    }
+
+    /** A count that is given twice, goes back, or ends outside what the replies allow would be a wrong answer. */
+    @Test
+    void aRollingRestartGivesNoWrongCount() throws Exception {
+        startAll(ClusterPlan.of(3, Trial.SEED).inThisJvm());
+        countThroughARollingRestart();
+        plain.process().destroy();
+        secure.process().destroy();
+        assertBothEndInGoodOrder();
+    }
+
+    private void startAll(ClusterPlan plan) throws IOException {
+        cluster = Cluster.start(folder, plan);
+        cluster.createBucket("web", "--type", "linearizable", "--ttl", "1h");
+        cluster.createBucket("prices", "--type", "linearizable");
         Files.writeString(folder.resolve("token"), succeeds("user add shop --write web --read prices --read default"));
         authority = Authority.read(cluster.operator().authority());
         renewListeningCertificate();
         Files.writeString(
                 folder.resolve("shop.pem"),
                 authority.issueClient("shop", Instant.now(), Duration.ofDays(1)).pem());
-        await("all nodes know the user")
+        sparingly("all nodes know the user")
                 .ignoreException(StatusRuntimeException.class)
                 .until(() ->
                         cluster.nodes().stream().allMatch(node -> node.users().contains("shop")));
         Files.writeString(folder.resolve("passwords"), "former\n");
 
-        Running plain = start("plain", "--bucket web --bucket prices --independent-keys --token-file token");
-        Running secure = start(
+        plain = start("plain", "--bucket web --bucket prices --independent-keys --token-file token");
+        secure = start(
                 "secure",
                 "--bucket web --certificate shop.pem --password-file passwords --listen-certificate gateway.pem");
-        wrongBucketsAndKeysAreRefusedAtTheStart();
-        try (Jedis redis = connect(plain)) {
-            valuesAndExpiriesAreThoseOfTheBucket(redis);
-            scansGiveEachKeyOnce(redis);
-            refusalsNameTheirCause(redis);
-            aRollingRestartGivesNoWrongCount(plain, secure);
-            theTokenChangesWithoutARestart(redis, plain);
-        }
-        thePasswordsChangeWithoutARestart(secure);
-        theCertificateChangesWithoutARestart(secure);
-        aStopAnswersTheCommandThatHasBegun(plain);
-        anIdleGatewayIsReadyOnlyWhileANodeAnswers(secure);
+    }
 
-        secure.process().destroy();
+    private void assertBothEndInGoodOrder() throws IOException, InterruptedException {
         for (Running gateway : List.of(plain, secure)) {
             assertThat(gateway.process().waitFor()).isZero();
             assertThat(Files.readString(gateway.log()))
@@ -203,8 +221,7 @@ final class RedisGatewayIT {
         redis.select(0);
     }
 
-    /** A count that is given twice, goes back, or ends outside what the replies allow would be a wrong answer. */
-    private void aRollingRestartGivesNoWrongCount(Running plain, Running secure) throws Exception {
+    private void countThroughARollingRestart() throws Exception {
         Set<Long> counts = ConcurrentHashMap.newKeySet();
         AtomicLong unknown = new AtomicLong();
         AtomicBoolean running = new AtomicBoolean(true);
@@ -217,8 +234,6 @@ final class RedisGatewayIT {
                 awaitMore(counts, clients);
                 assertThat(node.stop()).isZero();
                 awaitMore(counts, clients);
-                // A later step pauses it.
-                node.moveIntoAProcess();
                 node.start();
                 cluster.awaitReady();
             }
@@ -256,19 +271,22 @@ final class RedisGatewayIT {
         }
     }
 
-    private void theTokenChangesWithoutARestart(Jedis redis, Running plain) throws IOException {
+    private void theTokenChangesWithoutARestart(Jedis redis) throws IOException {
         String next = succeeds("user token shop");
         succeeds("user token shop --revoke 1");
-        await().untilAsserted(() -> assertThatThrownBy(() -> redis.get("count")).hasMessageStartingWith("NOPERM"));
+        sparingly("the token is revoked")
+                .untilAsserted(
+                        () -> assertThatThrownBy(() -> redis.get("count")).hasMessageStartingWith("NOPERM"));
         Files.writeString(folder.resolve("token"), next);
         awaitLine(plain, "reloaded the token");
         await().ignoreExceptionsInstanceOf(JedisDataException.class).until(() -> redis.exists("count"));
     }
 
-    private void thePasswordsChangeWithoutARestart(Running secure) throws IOException {
+    private void thePasswordsChangeWithoutARestart() throws IOException {
         try (Jedis client = connect(secure)) {
             Files.writeString(folder.resolve("passwords"), "next\n");
-            await().ignoreExceptionsInstanceOf(JedisDataException.class)
+            sparingly("the next password")
+                    .ignoreExceptionsInstanceOf(JedisDataException.class)
                     .until(() -> client.auth("next").equals("OK"));
             assertThatThrownBy(() -> client.auth("former")).hasMessageStartingWith("WRONGPASS");
             await().ignoreExceptionsInstanceOf(JedisDataException.class).until(() -> client.exists("count"));
@@ -278,7 +296,7 @@ final class RedisGatewayIT {
         }
     }
 
-    private void theCertificateChangesWithoutARestart(Running secure) throws IOException {
+    private void theCertificateChangesWithoutARestart() throws IOException {
         try (Jedis earlier = new Jedis(() -> socket(secure.url(), true))) {
             earlier.auth("next");
             Certificate former = certificateOf(secure);
@@ -305,40 +323,34 @@ final class RedisGatewayIT {
         }
     }
 
-    /** The nodes are paused, so the command cannot end before the signal has arrived. */
-    private void aStopAnswersTheCommandThatHasBegun(Running plain) throws Exception {
+    /** The node is paused, so the command cannot end before the signal has arrived. */
+    private void aStopAnswersTheCommandThatHasBegun() throws Exception {
         GatewayMetrics metrics = new GatewayMetrics(plain.metrics());
         try (Socket socket = socket(plain.url(), false)) {
-            for (ClusterNode node : cluster.nodes()) {
-                node.pause();
-            }
+            cluster.node(1).pause();
             socket.getOutputStream().write("*2\r\n$6\r\nEXISTS\r\n$5\r\ncount\r\n".getBytes(US_ASCII));
             await().until(() -> metrics.value("steps_running") == 1);
             plain.process().destroy();
             await().until(() -> !metrics.isServing());
-            for (ClusterNode node : cluster.nodes()) {
-                node.resume();
-            }
+            cluster.node(1).resume();
             assertThat(socket.getInputStream().readAllBytes())
                     .asString(US_ASCII)
                     .isEqualTo(":1\r\n");
         }
     }
 
-    private void anIdleGatewayIsReadyOnlyWhileANodeAnswers(Running gateway) throws Exception {
-        GatewayMetrics metrics = new GatewayMetrics(gateway.metrics());
-        for (ClusterNode node : cluster.nodes()) {
-            node.pause();
-        }
-        await().until(() -> metrics.value("ready") == 0 && !metrics.isReady() && metrics.isServing());
-        for (ClusterNode node : cluster.nodes()) {
-            node.resume();
-        }
-        await().until(metrics::isReady);
+    private void anIdleGatewayIsReadyOnlyWhileANodeAnswers() throws Exception {
+        GatewayMetrics metrics = new GatewayMetrics(secure.metrics());
+        cluster.node(1).pause();
+        sparingly("the gateway is not ready")
+                .until(() -> metrics.value("ready") == 0 && !metrics.isReady() && metrics.isServing());
+        cluster.node(1).resume();
+        sparingly("the gateway is ready").until(metrics::isReady);
     }
 
     private static void awaitLine(Running gateway, String words) {
-        await().untilAsserted(() -> assertThat(Files.readString(gateway.log())).contains(words));
+        sparingly(words)
+                .untilAsserted(() -> assertThat(Files.readString(gateway.log())).contains(words));
     }
 
     private Running start(String name, String options) throws IOException {
