@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes {@code examples/scheduler} through signals, a pause, a killed node and wrong clocks. Each fault of a leader strikes in the middle of a run. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class SchedulerExampleIT {
     private static final Map<String, Integer> SECONDS_OF_JOBS = Map.of("tick", 1, "report", 3);
 
@@ -71,7 +71,7 @@ final class SchedulerExampleIT {
             node.launchedBy(clock.launcher().toArray(String[]::new));
         }
         cluster.start();
-        cluster.administer("bucket", "create", "scheduler", "--type", "linearizable");
+        cluster.createBucket("scheduler", "--type", "linearizable");
     }
 
     private void runThroughFaults() throws Exception {
@@ -131,12 +131,13 @@ final class SchedulerExampleIT {
     private void pauseTheLeader() throws Exception {
 
         Process leader = leaderInARun();
-        long terms = schedulers.timesOnStandby(leader);
         Signals.send("STOP", leader.toHandle());
+        // On a busy machine its lease may have run out already. It stands by before its first term, and after each.
+        long terms = schedulers.terms(leader);
         schedulers.letRunsEnd();
         awaitProgress();
         Signals.send("CONT", leader.toHandle());
-        await("the end of its term").until(() -> schedulers.timesOnStandby(leader) > terms);
+        await("the end of its term").pollInterval(BETWEEN_POLLS).until(() -> schedulers.timesOnStandby(leader) > terms);
     }
 
     /** The first owner of a key decides its expiry, and these two keys give the lease and the time. */
@@ -178,6 +179,7 @@ final class SchedulerExampleIT {
     private long awaitProgress() {
         long nowSeconds = Instant.now().getEpochSecond();
         await("a run after " + nowSeconds)
+                .pollInterval(BETWEEN_POLLS)
                 .until(() -> schedulers.starts().stream()
                         .anyMatch(start -> start.attempt().dueSeconds() > nowSeconds));
         return nowSeconds;

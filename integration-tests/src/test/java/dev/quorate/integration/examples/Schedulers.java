@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.process.Orphans;
+import dev.quorate.integration.process.PassingFailures;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ShiftedClock;
@@ -74,17 +75,18 @@ final class Schedulers implements AutoCloseable {
         return command;
     }
 
-    private String output(List<String> command) throws IOException, InterruptedException {
-        Ended ended = Programs.run(command, variables, work, Patience.LIMIT);
+    /** The command must be safe to repeat, since the SDK gives up after five refusals of starved nodes. */
+    private String output(List<String> command) {
+        Ended ended = PassingFailures.outlastProgram(() -> Programs.run(command, variables, work, Patience.LIMIT));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended.out();
     }
 
-    void addJob(String name, int seconds) throws IOException, InterruptedException {
+    void addJob(String name, int seconds) {
         output(command("add", name, Integer.toString(seconds), "env", "-u", "LD_PRELOAD", "sh", "-c", JOB));
     }
 
-    String status() throws IOException, InterruptedException {
+    String status() {
         return output(command("status"));
     }
 
@@ -138,7 +140,7 @@ final class Schedulers implements AutoCloseable {
     }
 
     /** The runs that the ledger has, in the order in which it has stored them. */
-    List<Attempt> results() throws IOException, InterruptedException {
+    List<Attempt> results() {
         return output(List.of(python(), "-c", RESULTS))
                 .lines()
                 .map(Schedulers::attempt)
@@ -146,7 +148,7 @@ final class Schedulers implements AutoCloseable {
     }
 
     /** Offers the ledger a result under that fence, and returns its objection. */
-    String recordLate(long fence) throws IOException, InterruptedException {
+    String recordLate(long fence) {
         String example = Sdk.REPOSITORY.resolve("examples/scheduler").toString();
         return output(List.of(python(), "-c", LATE_RESULT, example, Long.toString(fence)));
     }
@@ -157,8 +159,16 @@ final class Schedulers implements AutoCloseable {
     }
 
     long timesOnStandby(Process scheduler) throws IOException {
+        return timesSaid(scheduler, "standing by");
+    }
+
+    long terms(Process scheduler) throws IOException {
+        return timesSaid(scheduler, "leading with the fence");
+    }
+
+    private long timesSaid(Process scheduler, String words) throws IOException {
         return log().lines()
-                .filter(line -> line.endsWith(":" + scheduler.pid() + " standing by"))
+                .filter(line -> line.contains(":" + scheduler.pid() + " " + words))
                 .count();
     }
 

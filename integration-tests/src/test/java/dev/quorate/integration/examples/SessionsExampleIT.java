@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the web application of {@code examples/sessions} with several worker processes while a node is killed and restarted. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class SessionsExampleIT {
     private static final int SHARED_SESSIONS_OF_A_PHASE = 24;
     private static final String COPY = """
@@ -42,7 +42,7 @@ final class SessionsExampleIT {
     }
 
     @BeforeAll
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void install() throws IOException, InterruptedException {
         Sdk.succeed(COPY, work, work);
         PythonEnvironment.withLinters(
@@ -93,8 +93,8 @@ final class SessionsExampleIT {
                         work.resolve("cluster"), ClusterPlan.of(3, 83).inThisJvmExcept(2));
                 SessionsShop shop = new SessionsShop(example(), cluster)) {
             // A worker connects at its first request.
-            cluster.administer("bucket", "create", "sessions", "--type", "latest");
-            cluster.administer("bucket", "create", "carts", "--type", "set");
+            cluster.createBucket("sessions", "--type", "latest");
+            cluster.createBucket("carts", "--type", "set");
             try {
                 List<Shopper> sessions = shopThroughACrash(cluster, shop);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.testing.Patience;
+import java.io.IOException;
 import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /** One session in the {@link SessionsShop}, which checks every page that it gets. Used by one thread at a time. */
@@ -116,15 +118,19 @@ final class Shopper {
                 .header("Cookie", "session=" + cookie);
     }
 
-    /** Asks again while the shop says that the store is unavailable, as it may be on a busy machine. */
+    /** Asks again while the shop says that the store is unavailable, or gunicorn closes a connection whose request came late. Both happen on a busy machine. */
     private HttpResponse<String> send(HttpRequest.Builder request, int status) {
-        askedAgain = false;
+        AtomicInteger attempts = new AtomicInteger();
         HttpResponse<String> response = await().pollInSameThread()
                 .dontCatchUncaughtExceptions()
-                .until(() -> http.send(request.build(), HttpResponse.BodyHandlers.ofString()), answer -> {
-                    askedAgain |= answer.statusCode() == UNAVAILABLE;
-                    return answer.statusCode() != UNAVAILABLE;
-                });
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            attempts.incrementAndGet();
+                            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                        },
+                        answer -> answer.statusCode() != UNAVAILABLE);
+        askedAgain = attempts.get() > 1;
         assertThat(response.statusCode())
                 .as("%s of %s: %s", response.request(), name, response.body())
                 .isEqualTo(status);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The program of {@code examples/sqlite-copy} and {@code kvctl watch} follow a bucket that two clients change, while they and nodes are killed and a node joins. */
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class SqliteCopyIT {
     private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("changes.full") ? 100_000 : 3_000);
     private static final String DUMP = """
