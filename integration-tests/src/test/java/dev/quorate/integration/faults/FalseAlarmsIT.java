@@ -1,5 +1,6 @@
 package dev.quorate.integration.faults;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -58,13 +59,15 @@ class FalseAlarmsIT {
             assertThat(cluster.node(3).stop()).isZero();
             second.start();
             cluster.awaitReady();
-            await().until(() -> first.metric("peers_reachable") > 0 && first.metric("members_alive") == 1);
+            sparingly("n1 has one peer")
+                    .until(() -> first.metric("peers_reachable") > 0 && first.metric("members_alive") == 1);
             assertThat(warnings(first)).isEmpty();
             assertThat(second.logText()).doesNotContain("CLUSTER_MISMATCH");
 
             int logged = first.logText().length();
             second.kill();
-            await().untilAsserted(
+            sparingly("n1 misses n2")
+                    .untilAsserted(
                             () -> assertThat(first.logText().substring(logged)).contains("peer n2 is unreachable"));
             assertThat(warnings(first))
                     .anyMatch(line -> line.contains("peer n2 lost"))
@@ -75,7 +78,7 @@ class FalseAlarmsIT {
     private static void assertQuiet(Cluster cluster) {
         cluster.awaitReady();
         for (ClusterNode node : cluster.nodes()) {
-            await().pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
+            sparingly(node.id() + " has its data and its peers").untilAsserted(() -> {
                 assertThat(node.metric("recovering_slots")).isZero();
                 assertThat(node.metric("members_alive")).isEqualTo(2);
             });
@@ -88,7 +91,8 @@ class FalseAlarmsIT {
             assertThat(metrics(node)).containsPattern("(?m)^process_uptime_seconds [0.]*[1-9]");
             assertThat(node.metric("scaling_needed_nodes")).isEqualTo(3);
             // On a busy machine a node may really limp, but that has to end.
-            await().untilAsserted(() -> assertThat(node.metric("share_ratio")).isPositive());
+            sparingly(node.id() + " has a share")
+                    .untilAsserted(() -> assertThat(node.metric("share_ratio")).isPositive());
         }
         // An incident would stay on the page for 15 minutes. The disk of the test's machine may really be nearly full.
         await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {

@@ -1,5 +1,6 @@
 package dev.quorate.integration.faults;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.faults.Disturbance;
@@ -68,7 +69,7 @@ final class FaultsUnderLoadIT {
             }
         }
         cluster.awaitReady();
-        await("no node recovers")
+        sparingly("no node recovers")
                 .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("recovering_slots") == 0));
     }
 
@@ -167,7 +168,8 @@ final class FaultsUnderLoadIT {
             node.start();
             trial.load().atFullSpeed(() -> {
                 cluster.awaitReady();
-                await("n1 has recovered").until(() -> node.status().getState().equals("READY"));
+                sparingly("n1 has recovered")
+                        .until(() -> node.status().getState().equals("READY"));
             });
             trial.endLoad();
             trial.awaitEqual();

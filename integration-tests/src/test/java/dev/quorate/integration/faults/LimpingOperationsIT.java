@@ -1,5 +1,6 @@
 package dev.quorate.integration.faults;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -64,31 +65,37 @@ final class LimpingOperationsIT {
             ClusterNode stalled = cluster.node(1);
             stall(cluster, stalled);
 
-            await().pollInterval(POLL).untilAsserted(() -> {
-                Ended status = cluster.operator().kvctl(stalled.clientAddress(), "cluster", "status", "--wide");
-                assertThat(status.exitCode()).as("%s", status).isZero();
-                assertThat(status.out())
-                        .containsPattern("n1 +READY .* 0% +limps, see below")
-                        .containsPattern("n1 limps: its log takes \\d+ m?s to sync, and the others take \\d+ ms");
-                assertThat(cluster.kvctl("cluster", "status", "-o", "json").out())
-                        .contains("\"cause\":\"DISK\"");
-                assertThat(cluster.kvctl("top").out()).contains("n1: The node limps: its log takes");
-                assertThat(stalled.logText()).contains("this node limps: its log takes");
-                assertThat(stalled.metric("limping{cause=\"disk\"}")).isOne();
-                assertThat(stalled.metric("limping_seconds_total{cause=\"disk\"}"))
-                        .isPositive();
-                assertThat(stalled.metric("share_ratio")).isZero();
-                assertThat(check(stalled, "/fitz")).isEqualTo(503);
-                assertThat(check(stalled, "/servingz")).isEqualTo(200);
-                assertThat(check(stalled, "/readyz")).isEqualTo(200);
-            });
+            await().pollInterval(POLL)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(() -> {
+                        Ended status = cluster.operator().kvctl(stalled.clientAddress(), "cluster", "status", "--wide");
+                        assertThat(status.exitCode()).as("%s", status).isZero();
+                        assertThat(status.out())
+                                .containsPattern("n1 +READY .* 0% +limps, see below")
+                                .containsPattern(
+                                        "n1 limps: its log takes \\d+ m?s to sync, and the others take \\d+ ms");
+                        assertThat(cluster.kvctl("cluster", "status", "-o", "json")
+                                        .out())
+                                .contains("\"cause\":\"DISK\"");
+                        assertThat(cluster.kvctl("top").out()).contains("n1: The node limps: its log takes");
+                        assertThat(stalled.logText()).contains("this node limps: its log takes");
+                        assertThat(stalled.metric("limping{cause=\"disk\"}")).isOne();
+                        assertThat(stalled.metric("limping_seconds_total{cause=\"disk\"}"))
+                                .isPositive();
+                        assertThat(stalled.metric("share_ratio")).isZero();
+                        assertThat(check(stalled, "/fitz")).isEqualTo(503);
+                        assertThat(check(stalled, "/servingz")).isEqualTo(200);
+                        assertThat(check(stalled, "/readyz")).isEqualTo(200);
+                    });
 
             stalled.heal();
-            await().pollInterval(POLL).untilAsserted(() -> {
-                assertThat(check(stalled, "/fitz")).isEqualTo(200);
-                assertThat(stalled.metric("limping{cause=\"disk\"}")).isZero();
-                assertThat(stalled.logText()).contains("this node has stopped limping");
-            });
+            await().pollInterval(POLL)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(() -> {
+                        assertThat(check(stalled, "/fitz")).isEqualTo(200);
+                        assertThat(stalled.metric("limping{cause=\"disk\"}")).isZero();
+                        assertThat(stalled.logText()).contains("this node has stopped limping");
+                    });
         }
     }
 
@@ -99,8 +106,8 @@ final class LimpingOperationsIT {
             ClusterNode stalled = cluster.node(1);
             ManagedChannel channel = connect(stalled.clientPort());
             stall(cluster, stalled);
-            double before = stalled.metric(REDIRECTED);
             long beganNanos = System.nanoTime();
+            double before = stalled.metric(REDIRECTED);
 
             await().pollInterval(Duration.ofMillis(50)).until(() -> {
                 read(channel);
@@ -142,7 +149,7 @@ final class LimpingOperationsIT {
         node.disturb(DiskFault.STALLED);
         try (QuorateClient client = cluster.clientWithDefaults()) {
             // On a busy machine a put may time out.
-            await().ignoreExceptions().until(() -> {
+            sparingly(node.id() + " limps").ignoreExceptions().until(() -> {
                 client.bucket("default").put("waits", new byte[] {1});
                 return node.status().getFitness().getLimp().getCause() == LimpCause.LIMP_CAUSE_DISK;
             });
@@ -180,6 +187,7 @@ final class LimpingOperationsIT {
         return Collections.max(reads.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
+    /** A node closes a connection whose request comes late, as it may on a busy machine. */
     private int check(ClusterNode node, String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://" + node.status().getMonitoringAddress() + path);
         return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())

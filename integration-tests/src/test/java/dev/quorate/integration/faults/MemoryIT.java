@@ -35,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,6 +51,7 @@ final class MemoryIT {
     private static final int SIBLINGS = 32;
     private static final int SIBLING_BYTES = 10_000;
     private static final int IN_FLIGHT = 1500;
+    private static final int SMALL_GETS = 2;
     private static final int IDLE_CLIENTS = 3;
     private static final int GETS_OF_IDLE = 500;
     private static final int WINDOW_BYTES = 64 << 10;
@@ -102,21 +104,29 @@ final class MemoryIT {
     void oneClientWithManyLargeGetsInFlightNeitherEndsANodeNorBlocksOthers() {
         KvServiceGrpc.KvServiceStub greedy = KvServiceGrpc.newStub(open(1));
         KvServiceGrpc.KvServiceBlockingStub other = KvServiceGrpc.newBlockingStub(open(1));
-        AtomicInteger left = new AtomicInteger(3 * IN_FLIGHT);
+        AtomicInteger left = new AtomicInteger(2 * IN_FLIGHT);
         AtomicInteger underWay = new AtomicInteger(IN_FLIGHT);
         AtomicInteger answered = new AtomicInteger();
+        AtomicInteger small = new AtomicInteger();
+        AtomicBoolean over = new AtomicBoolean();
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        for (int i = 0; i < IN_FLIGHT; i++) {
-            new Repeated(greedy, left, underWay, answered, failures).ask();
+        // The flood lasts until both clients are served, so the other one cannot merely wait for its end.
+        BooleanSupplier goesOn =
+                () -> !over.get() && (left.decrementAndGet() >= 0 || small.get() < SMALL_GETS || answered.get() == 0);
+
+        try {
+            for (int i = 0; i < IN_FLIGHT; i++) {
+                new Repeated(greedy, goesOn, underWay, answered, failures).ask();
+            }
+            do {
+                assertThat(strictly(other).getSiblingsCount()).isEqualTo(1);
+                small.incrementAndGet();
+            } while (underWay.get() > 0);
+        } finally {
+            over.set(true);
         }
-        int small = 0;
-        do {
-            assertThat(strictly(other).getSiblingsCount()).isEqualTo(1);
-            small++;
-        } while (underWay.get() > 0);
-        assertThat(small).isGreaterThan(1);
-        assertThat(answered.get()).isPositive();
-        assertThat(failures).allMatch(failure -> isRefusal(failure) || Starvation.explains(failure));
+
+        assertThat(failures).isEmpty();
         assertThat(cluster.nodes()).allMatch(ClusterNode::alive);
         await().pollInterval(POLL).until(() -> cluster.node(1).metric("admission_bytes") == 0);
     }
@@ -169,10 +179,10 @@ final class MemoryIT {
         call.halfClose();
     }
 
-    /** Starts one get after the other, up to a number. */
+    /** Starts one get after the other, and keeps the failures that neither its greed nor a busy machine explains. */
     private record Repeated(
             KvServiceGrpc.KvServiceStub kv,
-            AtomicInteger left,
+            BooleanSupplier goesOn,
             AtomicInteger underWay,
             AtomicInteger answered,
             Queue<Throwable> failures)
@@ -188,13 +198,15 @@ final class MemoryIT {
 
         @Override
         public void onError(Throwable failure) {
-            failures.add(failure);
+            if (!isRefusal(failure) && !Starvation.explains(failure)) {
+                failures.add(failure);
+            }
             onCompleted();
         }
 
         @Override
         public void onCompleted() {
-            if (left.decrementAndGet() >= IN_FLIGHT) {
+            if (goesOn.getAsBoolean()) {
                 ask();
             } else {
                 underWay.decrementAndGet();

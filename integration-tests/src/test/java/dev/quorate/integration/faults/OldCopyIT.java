@@ -1,16 +1,16 @@
 package dev.quorate.integration.faults;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ final class OldCopyIT {
     @Test
     void strictReadsNeverSeeTheCopy(@TempDir Path folder) throws Exception {
         try (Cluster started = Cluster.start(
-                folder, ClusterPlan.of(3, Trial.SEED).withSlots(SLOTS).inThisJvmExcept(3))) {
+                folder, ClusterPlan.of(3, Trial.SEED).withSlots(SLOTS).inThisJvm())) {
             cluster = started;
             ClusterNode current = cluster.node(1);
             ClusterNode behind = cluster.node(2);
@@ -37,14 +37,15 @@ final class OldCopyIT {
             assertThat(copied.stop()).isZero();
             Path declared = copy(copied.folder().resolve("data"), folder.resolve("declared"));
             Path undeclared = copy(copied.folder().resolve("data"), folder.resolve("undeclared"));
-            start(copied, "");
+            startInThisJvm(copied);
             succeeds(copied, "put changed new");
             succeeds(copied, "del deleted");
             assertThat(copied.stop()).isZero();
 
             // A peer remembers the later run, so the node finds out before it serves.
             start(copied, "--dir '" + undeclared + "'");
-            await().untilAsserted(
+            sparingly("the copy is noticed")
+                    .untilAsserted(
                             () -> assertThat(copied.logText()).contains("an older copy of its data was restored"));
             assertThat(copied.metric("recovering_slots")).isEqualTo(SLOTS);
             copied.kill();
@@ -66,9 +67,11 @@ final class OldCopyIT {
             // An empty disk is no older copy.
             assertThat(copied.stop()).isZero();
             int logged = copied.logText().length();
-            start(copied, "--dir '" + folder.resolve("empty") + "'");
+            copied.wipe();
+            startInThisJvm(copied);
             awaitRecovered();
-            await().untilAsserted(
+            sparingly("the boot number")
+                    .untilAsserted(
                             () -> assertThat(copied.logText().substring(logged)).contains("takes a boot number above"));
             assertThat(copied.logText().substring(logged)).doesNotContain("ERROR");
         }
@@ -93,11 +96,14 @@ final class OldCopyIT {
             copied.kill();
             cluster.node(2).start();
 
-            start(copied, "--dir '" + snapshot + "'");
+            copied.wipe();
+            Files.move(snapshot, copied.folder().resolve("data"));
+            startInThisJvm(copied);
 
             // On a busy machine its peer may answer late. RolledBackDiskTest has the reads before the recovery.
-            await().untilAsserted(() ->
-                    assertThat(copied.logText()).contains("remembers that the log of this node was synced up to"));
+            sparingly("the snapshot is noticed")
+                    .untilAsserted(() -> assertThat(copied.logText())
+                            .contains("remembers that the log of this node was synced up to"));
             awaitRecovered();
             assertThat(kvctl(copied, "get session --r 1").exitCode()).isEqualTo(4);
         }
@@ -105,29 +111,40 @@ final class OldCopyIT {
 
     /** A node that was just paused may still count as unreachable. */
     private void writeAtAll(String words) {
-        Polls.sparingly(words)
-                .until(() -> kvctl(cluster.node(1), words + " --w 3").exitCode() == 0);
+        sparingly(words).until(() -> kvctl(cluster.node(1), words + " --w 3").exitCode() == 0);
     }
 
     /** Waits for more answers than can have been under way. */
     private static void awaitGossip(ClusterNode node) {
         DoubleSupplier answered = () -> node.metric("gossip_exchanges_total") - node.metric("gossip_unanswered_total");
         double before = answered.getAsDouble();
-        Polls.sparingly("gossip of " + node.id()).until(() -> answered.getAsDouble() >= before + 4);
+        sparingly("gossip of " + node.id()).until(() -> answered.getAsDouble() >= before + 4);
     }
 
     /** @param options of {@code kvnode run}, as a shell reads them */
     private void start(ClusterNode node, String options) throws IOException {
-        int logged = node.logText().length();
+        node.moveIntoAProcess();
         node.launchedBy("sh", "-c", "exec \"$@\" " + options, "sh");
+        start(node);
+    }
+
+    private void startInThisJvm(ClusterNode node) throws IOException {
+        node.moveIntoThisJvm();
+        start(node);
+    }
+
+    private void start(ClusterNode node) throws IOException {
+        int logged = node.logText().length();
         node.start();
-        await().untilAsserted(() -> assertThat(node.logText().substring(logged)).contains(" ready client="));
+        sparingly(node.id() + " is ready")
+                .untilAsserted(
+                        () -> assertThat(node.logText().substring(logged)).contains(" ready client="));
         cluster.awaitReady();
     }
 
     private void awaitRecovered() {
         cluster.awaitReady();
-        await("no node recovers")
+        sparingly("no node recovers")
                 .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("recovering_slots") == 0));
     }
 

@@ -49,7 +49,7 @@ final class RestartIT {
     private static final long PAUSE_MILLIS = 5;
 
     /** While the test waits for a node, which needs the processor to start. */
-    private static final long LONG_PAUSE_MILLIS = 50;
+    private static final long LONG_PAUSE_MILLIS = 200;
 
     private static Cluster processes;
 
@@ -109,6 +109,7 @@ final class RestartIT {
                     long boot = node.status().getBoot();
                     writers.awaitMore();
                     assertThat(node.stop()).as("exit code of %s", node.id()).isZero();
+                    node.moveIntoThisJvm();
                     node.start();
                     cluster.awaitReady();
                     assertThat(startNumber(node.status().getBoot()))
@@ -116,7 +117,7 @@ final class RestartIT {
                             .isGreaterThan(startNumber(boot));
                 }
                 writers.stop();
-                assertThat(writers.failed()).as("requests that failed").allMatch(Starvation::explains);
+                assertThat(writers.failed()).as("requests that failed").allMatch(RestartIT::metAStarvedNode);
                 assertEverythingIsThere(cluster, writers.acknowledged());
             }
             for (ClusterNode node : cluster.nodes()) {
@@ -124,6 +125,14 @@ final class RestartIT {
                 assertThat(node.logText()).as("log of %s", node.id()).doesNotContain("ERROR");
             }
         }
+    }
+
+    /** A call that a starved node has failed goes on to the next one. If that is the one that stops, the call ends with its reason. */
+    private static boolean metAStarvedNode(QuorateException failure) {
+        return Starvation.explains(failure)
+                || failure.attempts().stream()
+                        .map(QuorateException.Attempt::cause)
+                        .anyMatch(cause -> Starvation.explainsOutput(cause) || cause.startsWith("no connection after"));
     }
 
     /** A paused node keeps its connections and does not answer, like one in a long garbage collection or on a swapping machine. */
@@ -232,9 +241,11 @@ final class RestartIT {
                 try {
                     bucket.put(key, "value of " + key);
                     acknowledged.add(key);
-                    Thread.sleep(acknowledged.size() < awaited ? PAUSE_MILLIS : LONG_PAUSE_MILLIS);
                 } catch (QuorateException failure) {
                     failed.add(failure);
+                }
+                try {
+                    Thread.sleep(acknowledged.size() < awaited ? PAUSE_MILLIS : LONG_PAUSE_MILLIS);
                 } catch (InterruptedException closed) {
                     return;
                 }

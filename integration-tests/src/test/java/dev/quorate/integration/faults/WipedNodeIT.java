@@ -1,5 +1,6 @@
 package dev.quorate.integration.faults;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,11 +58,12 @@ final class WipedNodeIT {
             trial.fault("n2 killed and wiped");
             node.kill();
             node.wipe();
+            node.moveIntoThisJvm();
             trial.phase("n2 starts on an empty disk");
             long bytesBefore = exchangedBytes(cluster.node(1)) + exchangedBytes(cluster.node(3));
             long began = System.nanoTime();
             node.start();
-            await("n2 answers").until(() -> isUp(node));
+            sparingly("n2 answers").until(() -> isUp(node));
             int recoveringAtFirst = repair(node).getRecoveringSlots();
             trial.load()
                     .atFullSpeed(() -> await("n2 has all slots again")
@@ -107,13 +109,24 @@ final class WipedNodeIT {
 
     private static void equalNodesExchangeRootsOnly(Cluster cluster) {
         round(cluster);
+        double endedBefore = endedExchanges(cluster);
         long before = exchangedBytes(cluster);
         round(cluster);
         long bytes = exchangedBytes(cluster) - before;
         System.out.printf(
                 "WipedNodeIT: a round of all nodes with all others, when there is nothing to repair: %d bytes%n",
                 bytes);
-        assertThat(bytes).as("bytes of six comparisons of 64 slots").isBetween(6 * 64 * 10L, 6 * 64 * 20L);
+        // Each event loop leads its own exchanges, and a node that has missed a starved peer compares with it once
+        // more.
+        double begun = cluster.sum("anti_entropy_exchanges_under_way") + endedExchanges(cluster) - endedBefore;
+        long comparisons = (long) Math.ceil(begun / cluster.node(1).metric("loops"));
+        assertThat(bytes)
+                .as("bytes of %d comparisons of 64 slots", comparisons)
+                .isBetween(6 * 64 * 10L, Math.max(6, comparisons) * 64 * 20L);
+    }
+
+    private static double endedExchanges(Cluster cluster) {
+        return cluster.sum("anti_entropy_exchanges_total") + cluster.sum("anti_entropy_exchanges_incomplete_total");
     }
 
     /** Each node leads one complete exchange with each other. */

@@ -1,7 +1,7 @@
 package dev.quorate.integration.faults;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -33,7 +33,8 @@ final class WipedVoterIT {
             empty.wipe();
 
             empty.start();
-            await().ignoreException(StatusRuntimeException.class)
+            sparingly("n1 abstains")
+                    .ignoreException(StatusRuntimeException.class)
                     .untilAsserted(
                             () -> assertThat(empty.metric("ring_abstaining")).isOne());
 
@@ -43,7 +44,7 @@ final class WipedVoterIT {
     }
 
     private static void awaitVoting(ClusterNode node) {
-        await(node.id() + " votes")
+        sparingly(node.id() + " votes")
                 .ignoreException(StatusRuntimeException.class)
                 .until(() -> node.metric("ring_abstaining") == 0);
     }

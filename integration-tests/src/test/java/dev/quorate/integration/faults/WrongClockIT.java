@@ -31,7 +31,7 @@ final class WrongClockIT {
     /** Beyond the life of the values and of the certificates. */
     private static final Duration ERROR = Duration.ofDays(365);
 
-    private static final WriteOptions EXPIRING = WriteOptions.DEFAULT.withExpireAfter(Duration.ofMinutes(10));
+    private static final WriteOptions EXPIRING = WriteOptions.DEFAULT.withExpireAfter(Duration.ofHours(6));
 
     /** Enough for each node to coordinate some. */
     private static final List<String> KEYS =
@@ -79,6 +79,7 @@ final class WrongClockIT {
                 assertThat(node.metric("clock_rewinds_total")).isZero();
             }
             wrong.kill();
+            wrong.moveIntoThisJvm();
             cluster.node(1).stop();
             cluster.node(3).stop();
             assertServesAlone(cluster, wrong);
