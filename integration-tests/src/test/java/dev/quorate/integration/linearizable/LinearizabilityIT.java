@@ -1,5 +1,6 @@
 package dev.quorate.integration.linearizable;
 
+import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,11 +18,15 @@ import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,7 +45,7 @@ final class LinearizabilityIT {
     private static final int RATE = 1200;
     /** While a short run waits for nodes, which need the processor to start. */
     private static final int SLOW_RATE = OPERATIONS == 0 ? RATE / 20 : RATE;
-    /** While a short run waits for the last moves of a change, whose first ones have met the full rate. */
+    /** While a short run waits for the end of a change or a recovery, whose beginning has met the full rate. */
     private static final int MOVING_RATE = OPERATIONS == 0 ? RATE / 10 : RATE;
     /** After this time a tombstone is due. */
     private static final Duration RIPENING = Duration.ofMinutes(10);
@@ -54,18 +59,19 @@ final class LinearizabilityIT {
     private Path folder;
 
     private final Random random = new Random(Trial.SEED);
+    private final List<Integer> victims = victims();
     private Cluster cluster;
+    private Path checker;
     private Porcupine clients;
 
     @Test
     void historiesAreLinearizableUnderFaultsUnlessTheBucketHasSiblings() throws Exception {
-        Porcupine.build(folder, "");
+        checker = Porcupine.build();
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
-        try (Cluster prepared = Cluster.prepare(
-                folder, ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS))) {
+        try (Cluster prepared = Cluster.prepare(folder, plan())) {
             cluster = prepared;
-            cluster.node(2).launchedBy("env", "QUORATE_LOOPS=1");
-            cluster.node(3).launchedBy("env", "QUORATE_LOOPS=4");
+            setLoops(cluster.node(2), 1);
+            setLoops(cluster.node(3), 4);
             cluster.start();
 
             JsonObject verdict = verdictOn("linearizable", OPERATIONS == 0 ? this::eachFault : this::longRun);
@@ -86,6 +92,27 @@ final class LinearizabilityIT {
         }
     }
 
+    /** The founders that get signals and disk faults. A short run draws two, so that the others need no processes. */
+    private List<Integer> victims() {
+        List<Integer> founders =
+                new ArrayList<>(IntStream.rangeClosed(1, FOUNDERS).boxed().toList());
+        Collections.shuffle(founders, random);
+        return OPERATIONS == 0 ? founders.subList(0, 2) : founders;
+    }
+
+    private ClusterPlan plan() {
+        ClusterPlan plan =
+                ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS);
+        // The first newcomer is killed too.
+        return OPERATIONS == 0 ? plan.inThisJvmExcept(victims.get(0), victims.get(1), FOUNDERS + 1) : plan;
+    }
+
+    private static void setLoops(ClusterNode node, int loops) throws IOException {
+        String settings = Files.readString(node.configuration());
+        assertThat(settings).contains("loops: 2\n");
+        Files.writeString(node.configuration(), settings.replace("loops: 2\n", "loops: " + loops + "\n"));
+    }
+
     private interface Faults {
         void cause() throws Exception;
     }
@@ -98,7 +125,7 @@ final class LinearizabilityIT {
                         cluster.operator().publicAuthority(),
                         cluster.operator().token(),
                         RATE);
-        try (Porcupine started = new Porcupine(folder, options)) {
+        try (Porcupine started = new Porcupine(checker, options)) {
             clients = started;
             goOn("the start");
             faults.cause();
@@ -143,7 +170,7 @@ final class LinearizabilityIT {
 
     /** One node has all these faults in turn, so that a majority of each key's owners stays fit. */
     private void limp() throws Exception {
-        ClusterNode node = anyFounder();
+        ClusterNode node = anyVictim();
         List<Integer> others = cluster.nodes().stream()
                 .map(ClusterNode::number)
                 .filter(number -> number != node.number())
@@ -165,10 +192,13 @@ final class LinearizabilityIT {
     }
 
     private void kill(boolean wiped) throws Exception {
-        ClusterNode node = anyFounder();
+        ClusterNode node = anyVictim();
         node.kill();
         if (wiped) {
             node.wipe();
+            if (OPERATIONS == 0) {
+                node.moveIntoThisJvm();
+            }
         }
         goOn(node.id() + (wiped ? " wiped" : " killed"));
         node.start();
@@ -176,7 +206,7 @@ final class LinearizabilityIT {
     }
 
     private void pause() throws Exception {
-        ClusterNode node = anyFounder();
+        ClusterNode node = anyVictim();
         node.pause();
         // Every fourth call waits for its deadline now.
         goOn(node.id() + " paused", OPERATIONS_PER_FAULT / 5);
@@ -204,7 +234,7 @@ final class LinearizabilityIT {
         change(successor.id() + " replaces it", List.of(Changes.replace(newcomer, successor)));
         cluster.forget(newcomer);
         change(successor.id() + " leaves", List.of(Changes.leave(successor)));
-        successor.kill();
+        successor.stop();
         cluster.forget(successor);
     }
 
@@ -228,13 +258,22 @@ final class LinearizabilityIT {
     private void awaitWhole() throws IOException {
         clients.pace(SLOW_RATE);
         cluster.awaitReady();
-        clients.pace(RATE);
-        await("no node recovers")
-                .pollInterval(POLL)
-                .ignoreException(StatusRuntimeException.class)
-                .until(() -> cluster.nodes().stream()
-                        .allMatch(node -> node.status().getState().equals("READY")));
+        if (!isWhole()) {
+            clients.pace(RATE);
+            goOn("a node recovers", OPERATIONS_PER_FAULT / 2);
+            clients.pace(MOVING_RATE);
+            sparingly("no node recovers").until(this::isWhole);
+        }
         regainSpeed();
+    }
+
+    private boolean isWhole() {
+        try {
+            return cluster.nodes().stream()
+                    .allMatch(node -> node.status().getState().equals("READY"));
+        } catch (StatusRuntimeException notYet) {
+            return false;
+        }
     }
 
     /** The next fault should meet operations in flight. */
@@ -243,8 +282,8 @@ final class LinearizabilityIT {
         goOn("all nodes serve", OPERATIONS_PER_FAULT / 5);
     }
 
-    private ClusterNode anyFounder() {
-        return cluster.node(1 + random.nextInt(FOUNDERS));
+    private ClusterNode anyVictim() {
+        return cluster.node(victims.get(random.nextInt(victims.size())));
     }
 
     private void goOn(String phase) throws IOException {

@@ -7,32 +7,47 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.sdk.DriverProcess;
 import dev.quorate.integration.sdk.Sdk;
+import dev.quorate.integration.sdk.ToolCache;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The Go program of {@code integration-tests/linearizability}: its clients run from the start, until it is asked for its verdict on their histories. */
 public final class Porcupine implements AutoCloseable {
     private final DriverProcess clients;
 
-    /** Skips the test without Go. */
-    public static void build(Path folder, String options) throws IOException, InterruptedException {
-        assumeTrue(Programs.run(List.of("sh", "-c", "command -v go"), Map.of()).exitCode() == 0, "go is missing");
+    /** Lints, tests and builds the program, unless an earlier test has done so with the same sources. Skips the test without Go. */
+    public static Path build() throws IOException, InterruptedException {
+        Ended go = Programs.run(List.of("sh", "-c", "go version"), Map.of());
+        assumeTrue(go.exitCode() == 0, "go is missing");
         String script = """
                 cp '%s'/*.exe "$PROTOC"; chmod +x "$PROTOC"
-                cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build %s
-                """.formatted(System.getProperty("protoc"), options);
-        Sdk.succeed(script, folder, folder);
+                cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build
+                mv checker/bin/linearizability .; rm -r checker "$PROTOC"
+                """.formatted(System.getProperty("protoc"));
+        List<String> inputs = new ArrayList<>(List.of(go.out(), script));
+        for (String sources : List.of("integration-tests/linearizability", "proto/src/main/proto/quorate/kv/v1")) {
+            try (Stream<Path> files = Files.list(Sdk.REPOSITORY.resolve(sources))) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    inputs.add(file.getFileName() + "\n" + Files.readString(file));
+                }
+            }
+        }
+        return ToolCache.folderOf("porcupine", inputs, folder -> Sdk.succeed(script, folder, folder));
     }
 
-    /** @param folder that of {@link #build} */
-    public Porcupine(Path folder, String options) throws IOException {
+    /** @param built what {@link #build} has returned */
+    public Porcupine(Path built, String options) throws IOException {
         clients = new DriverProcess(
-                "checker/bin/linearizability -seed " + Long.toUnsignedString(Trial.SEED) + " " + options, folder);
+                "./linearizability -seed " + Long.toUnsignedString(Trial.SEED) + " " + options, built);
     }
 
     /** @param unknown writes that may or may not have been applied */

@@ -30,11 +30,14 @@ final class GatewayFaults {
 
     private final Random random = new Random(Trial.SEED);
     private final Cluster cluster;
+    private final List<ClusterNode> processes;
     private final List<ProxiedGateway> gateways;
     private final Porcupine clients;
 
-    GatewayFaults(Cluster cluster, List<ProxiedGateway> gateways, Porcupine clients) {
+    /** @param processes the nodes that can be paused and killed */
+    GatewayFaults(Cluster cluster, List<ClusterNode> processes, List<ProxiedGateway> gateways, Porcupine clients) {
         this.cluster = cluster;
+        this.processes = processes;
         this.gateways = gateways;
         this.clients = clients;
     }
@@ -46,9 +49,9 @@ final class GatewayFaults {
                 () -> gateways.stream().allMatch(gateway -> gateway.metrics().value("conflicts_total") > 0));
         pauseGateway(any(gateways));
         cutOffGateway(any(gateways));
-        pauseNode(any(cluster.nodes()));
+        pauseNode(any(processes));
         cutOffNode(any(cluster.nodes()));
-        kill(any(gateways), any(cluster.nodes()));
+        kill(any(gateways), any(processes));
     }
 
     /** The gateway goes on with commands whose clients have given up. */

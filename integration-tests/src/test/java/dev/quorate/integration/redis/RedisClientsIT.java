@@ -48,12 +48,12 @@ final class RedisClientsIT {
     private static Cluster cluster;
     private static ProxiedGateway independent;
     private static ProxiedGateway single;
-    private static boolean checkerIsBuilt;
 
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void start() throws IOException {
         ClusterPlan plan = ClusterPlan.of(3, 54)
+                .inThisJvmExcept(2, 3)
                 .withPeersProxied()
                 .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
                 .withStorage(
@@ -62,8 +62,8 @@ final class RedisClientsIT {
         cluster = Cluster.prepare(folder.resolve("cluster"), plan);
         ProxiedGateway.publishAsLocalhost(cluster);
         cluster.start();
-        cluster.administer("bucket", "create", "web", "--type", "linearizable");
-        cluster.administer("bucket", "create", "cache", "--type", "linearizable");
+        cluster.createBucket("web", "--type", "linearizable");
+        cluster.createBucket("cache", "--type", "linearizable");
         independent = add("127.0.0.2", "--bucket=web", "--bucket=cache", "--independent-keys");
         single = add("127.0.0.3", "--bucket=web");
         restartGateways(ProxiedGateway.LONG_DEADLINE);
@@ -135,9 +135,9 @@ final class RedisClientsIT {
     @Order(1)
     @Test
     void porcupineRejectsGatewaysThatDoNotShareTheirBucket() throws Exception {
-        buildChecker();
+        Path checker = Porcupine.build();
         List<String> urls = List.of(independent.url(1), single.url(0));
-        try (Porcupine clients = new Porcupine(folder, "-redis -prefix apart- -rate " + GatewayFaults.RATE)) {
+        try (Porcupine clients = new Porcupine(checker, "-redis -prefix apart- -rate " + GatewayFaults.RATE)) {
             for (ProxiedGateway gateway : GATEWAYS) {
                 long steps = gateway.metrics().value("steps_total") + 100;
                 long answered = clients.progress(urls).answered() + 200;
@@ -154,21 +154,15 @@ final class RedisClientsIT {
         }
     }
 
-    private static void buildChecker() throws IOException, InterruptedException {
-        if (!checkerIsBuilt) {
-            Porcupine.build(folder, "--unchecked");
-            checkerIsBuilt = true;
-        }
-    }
-
     @Order(3)
     @Test
     void historiesThroughTwoGatewaysAreLinearizableUnderFaults() throws Exception {
-        buildChecker();
+        Path checker = Porcupine.build();
         System.out.println("RedisClientsIT: replay the faults with -Dseed=" + Trial.SEED);
         restartGateways(GatewayFaults.DEADLINE);
-        try (Porcupine clients = new Porcupine(folder, "-redis -rate " + GatewayFaults.RATE)) {
-            GatewayFaults faults = new GatewayFaults(cluster, GATEWAYS, clients);
+        try (Porcupine clients = new Porcupine(checker, "-redis -rate " + GatewayFaults.RATE)) {
+            GatewayFaults faults =
+                    new GatewayFaults(cluster, List.of(cluster.node(2), cluster.node(3)), GATEWAYS, clients);
             for (int round = 0; round < (FULL ? 10 : 1); round++) {
                 faults.causeEach();
             }
