@@ -10,7 +10,6 @@ import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
-import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Mode;
@@ -137,7 +136,7 @@ final class BackupIT {
         ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, seed);
         Cluster cluster = Cluster.start(folder.resolve(name), FULL ? plan : plan.inThisJvm());
         try {
-            StalledPeers.upgrade(cluster);
+            cluster.upgrade();
             return cluster;
         } catch (RuntimeException failed) {
             cluster.close();

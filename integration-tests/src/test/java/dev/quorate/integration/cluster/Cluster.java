@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.testing.FreePorts;
@@ -106,7 +107,8 @@ public final class Cluster implements AutoCloseable {
     private void admitOnlyTheUser() {
         if (!plan.foundsThroughSeeds()) {
             upgrade();
-            administer("cluster", "secure");
+            Ended secured = StalledPeers.outlast(() -> kvctl("cluster", "secure"));
+            assertThat(secured.exitCode()).as("%s", secured).isZero();
             administer("user", "rm", "anonymous");
         }
         operator().addUser(seeds());
@@ -145,7 +147,8 @@ public final class Cluster implements AutoCloseable {
 
     /** Raises the level, and waits until all nodes have it. */
     public void upgrade() {
-        int level = Changes.ask(node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()))
+        int level = StalledPeers.answerOf(() ->
+                        Changes.ask(node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance())))
                 .getLevel();
         Polls.sparingly("all nodes have level " + level)
                 .until(() -> nodes.stream().allMatch(node -> node.cluster().getLevel() == level));

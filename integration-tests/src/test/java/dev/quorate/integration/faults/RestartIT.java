@@ -117,7 +117,7 @@ final class RestartIT {
                             .isGreaterThan(startNumber(boot));
                 }
                 writers.stop();
-                assertThat(writers.failed()).as("requests that failed").allMatch(RestartIT::metAStarvedNode);
+                assertThat(writers.failed()).as("requests that failed").allMatch(Starvation::explains);
                 assertEverythingIsThere(cluster, writers.acknowledged());
             }
             for (ClusterNode node : cluster.nodes()) {
@@ -125,14 +125,6 @@ final class RestartIT {
                 assertThat(node.logText()).as("log of %s", node.id()).doesNotContain("ERROR");
             }
         }
-    }
-
-    /** A call that a starved node has failed goes on to the next one. If that is the one that stops, the call ends with its reason. */
-    private static boolean metAStarvedNode(QuorateException failure) {
-        return Starvation.explains(failure)
-                || failure.attempts().stream()
-                        .map(QuorateException.Attempt::cause)
-                        .anyMatch(cause -> Starvation.explainsOutput(cause) || cause.startsWith("no connection after"));
     }
 
     /** A paused node keeps its connections and does not answer, like one in a long garbage collection or on a swapping machine. */

@@ -37,6 +37,9 @@ public final class Starvation {
             Pattern.compile("Overloaded|Quorum not met|Not enough replicas alive|The deadline passed"
                     + "|no result within|no answer (after|within)|(?i:deadline.?exceeded)");
 
+    private static final Set<Reason> OF_A_RESTART =
+            EnumSet.of(Reason.NODE_DRAINING, Reason.NODE_STARTING, Reason.CONNECT_FAILED, Reason.CONNECTION_LOST);
+
     private static final int AMPLE_RETRIES = 1_000_000;
 
     /** A linearizable write that goes to a second node may end with an unknown outcome. */
@@ -75,7 +78,18 @@ public final class Starvation {
             return status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED || explainsReason(reasonOf(status));
         }
         return failure instanceof QuorateException refused
-                && (REASONS.contains(refused.reason()) || isIncompleteDelete(refused) || followsATimeout(refused));
+                && (REASONS.contains(refused.reason())
+                        || isIncompleteDelete(refused)
+                        || followsATimeout(refused)
+                        || wentOnToARestartingNode(refused));
+    }
+
+    /** A call that a starved node has failed goes on to the next one, and ends with the reason of that node if it stops or starts. */
+    private static boolean wentOnToARestartingNode(QuorateException failure) {
+        return OF_A_RESTART.contains(failure.reason())
+                && failure.attempts().stream()
+                        .map(QuorateException.Attempt::cause)
+                        .anyMatch(cause -> explainsOutput(cause) || cause.startsWith("no connection after"));
     }
 
     /** The owners of a linearizable key or a counter may be unable to tell the repetition of a write what became of an attempt that timed out. */

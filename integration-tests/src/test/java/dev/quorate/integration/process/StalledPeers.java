@@ -26,16 +26,13 @@ public final class StalledPeers {
                                 || !REFUSAL.matcher(ended.said()).find());
     }
 
-    /** {@link Cluster#upgrade}, again while it is refused for such a node. */
-    public static void upgrade(Cluster cluster) {
-        Polls.sparingly("no node is stalled")
+    /** The same for a call of the admin API. */
+    public static <A> A answerOf(Callable<A> call) {
+        return Polls.sparingly("no node is stalled")
                 .pollInSameThread()
                 .ignoreExceptionsMatching(refused ->
                         REFUSAL.matcher(String.valueOf(refused.getMessage())).find())
-                .until(() -> {
-                    cluster.upgrade();
-                    return true;
-                });
+                .until(call, answer -> true);
     }
 
     /** Waits until all running nodes have the buckets and users that one of them has. */

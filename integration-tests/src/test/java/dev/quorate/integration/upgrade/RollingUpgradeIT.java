@@ -168,7 +168,7 @@ final class RollingUpgradeIT {
 
             replace(trial, cluster.node(1), Programs.THIS_RELEASE);
             trial.phase("the level is raised");
-            StalledPeers.upgrade(cluster);
+            cluster.upgrade();
             assertThat(cluster.node(1).cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             assertEachKeyCountsTo(5, numbers);
             trial.endLoad();
@@ -209,7 +209,7 @@ final class RollingUpgradeIT {
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised");
-            StalledPeers.upgrade(cluster);
+            cluster.upgrade();
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             redis.awaitAWrite();
             redis.moveToAGatewayOfThisRelease();
@@ -259,7 +259,7 @@ final class RollingUpgradeIT {
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised");
-            StalledPeers.upgrade(cluster);
+            cluster.upgrade();
             assertThat(bucket.get("k", LOCAL).report().nodes()).hasSize(2);
             Starvation.outlast(() -> bucket.put("expiring", new byte[1], EXPIRING));
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
