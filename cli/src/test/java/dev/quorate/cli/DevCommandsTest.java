@@ -93,10 +93,15 @@ class DevCommandsTest {
 
     @Test
     void aClusterKeepsToItsFirstPortWhenItGrows() throws IOException {
-        assertThat(kvctl("dev", "up", "--port", "80").err()).contains("--port must be 1024 to 31990, not 80");
+        assertThat(kvctl("dev", "up", "--port", "80").err())
+                .contains("--port must be 1024 to 31970 for 3 nodes, not 80");
+        assertThat(kvctl("dev", "up", "--clusters", "east,west", "--port", "31970")
+                        .err())
+                .contains("to 31940 for 6 nodes");
         int first = FreePorts.firstOf(30);
         upWithNodesThatEnd("--nodes", "2", "--port", Integer.toString(first));
-        assertThat(kvctl("dev", "up", "--port", "7400").err()).contains("was created without --port 7400");
+        assertThat(kvctl("dev", "up", "--port", "7400").err())
+                .contains("was created with --port " + first + ", not 7400");
         upWithNodesThatEnd("--port", Integer.toString(first));
         upWithNodesThatEnd();
         ClusterFolder files = new ClusterFolder(folder.resolve(".quorate/dev"));

@@ -52,6 +52,7 @@ class DevRemoveTest {
     /** The next answers about the cluster. The last one stays. */
     private final Deque<GetClusterResponse> rings = new ConcurrentLinkedDeque<>();
 
+    private final Deque<String> staged = new ConcurrentLinkedDeque<>();
     private final AtomicInteger commits = new AtomicInteger();
     private Server first;
 
@@ -75,7 +76,7 @@ class DevRemoveTest {
 
     @Test
     void waitsForANodeThatIsLeaving() {
-        rings.addAll(List.of(second(MEMBER_STATUS_DRAINING, 4, 4), second(MEMBER_STATUS_LEFT, 0, 0)));
+        ringChanges(second(MEMBER_STATUS_DRAINING, 4, 4), second(MEMBER_STATUS_LEFT, 0, 0));
 
         assertRemoves("dev remove 2");
         assertThat(commits).hasValue(0);
@@ -83,7 +84,7 @@ class DevRemoveTest {
 
     @Test
     void plansTheMovesAgainIfTheyWereCancelled() {
-        rings.addAll(List.of(second(MEMBER_STATUS_DRAINING, 4, 0), second(MEMBER_STATUS_LEFT, 0, 0)));
+        ringChanges(second(MEMBER_STATUS_DRAINING, 4, 0), second(MEMBER_STATUS_LEFT, 0, 0));
 
         assertRemoves("dev remove 2");
         assertThat(commits).hasValue(1);
@@ -114,11 +115,32 @@ class DevRemoveTest {
     }
 
     @Test
+    void replacesANodeUnderTheIdWithWhichItHasReturned() {
+        Member returned = Member.newBuilder()
+                .setId("n3")
+                .setStatus(MEMBER_STATUS_NORMAL)
+                .setAdminAddress(nodes().get(1).adminAddress())
+                .build();
+        rings.add(second(MEMBER_STATUS_REMOVED, 0, 0).toBuilder()
+                .addMembers(returned)
+                .build());
+
+        assertThat(kvctl("dev remove 2 --dead").exitCode()).isNotZero();
+        assertThat(staged).containsExactly("n3");
+        assertThat(folder.resolve(".quorate/dev/n2")).exists();
+    }
+
+    @Test
     void keepsANodeWhoseLeaveIsTakenBack() {
-        rings.addAll(List.of(second(MEMBER_STATUS_DRAINING, 4, 4), second(MEMBER_STATUS_NORMAL, 4, 0)));
+        ringChanges(second(MEMBER_STATUS_DRAINING, 4, 4), second(MEMBER_STATUS_NORMAL, 4, 0));
 
         assertThat(kvctl("dev remove 2").err()).contains("n2 has not left, but is NORMAL", "nothing was deleted");
         assertThat(nodes()).hasSize(2).allMatch(ClusterFile.Node::alive);
+    }
+
+    /** The command asks for the id and for the status of the node before it waits. */
+    private void ringChanges(GetClusterResponse before, GetClusterResponse after) {
+        rings.addAll(List.of(before, before, after));
     }
 
     private void assertRemoves(String command) {
@@ -173,6 +195,7 @@ class DevRemoveTest {
 
         @Override
         public void stageChange(StageChangeRequest request, StreamObserver<StageChangeResponse> answer) {
+            staged.add(request.getChange().getNode());
             answer.onError(Status.FAILED_PRECONDITION
                     .withDescription("The node has left, or is leaving already.")
                     .asRuntimeException());

@@ -65,10 +65,11 @@ public final class DevRemoveCommand extends DevCommand {
                 confirmation.ask(terminal(), node.id() + " is replaced, and its data is deleted without being sent.");
             }
             try (AdminConnection admin = admin(cluster, others)) {
+                String id = memberId(admin, node);
                 if (dead) {
-                    replace(admin, cluster, node);
+                    replace(admin, cluster, node, id);
                 } else {
-                    leave(admin, node, runs);
+                    leave(admin, node, id, runs);
                 }
             }
             cluster.discard(node);
@@ -77,20 +78,21 @@ public final class DevRemoveCommand extends DevCommand {
         return ExitCode.OK;
     }
 
-    private void replace(AdminConnection admin, LocalCluster cluster, ClusterFile.Node node)
+    private void replace(AdminConnection admin, LocalCluster cluster, ClusterFile.Node node, String id)
             throws IOException, InterruptedException {
         if (node.alive()) {
             cluster.kill(node);
         }
-        if (ClusterChanges.takesPart(member(admin, node))) {
-            carryOut(admin, node, StagedChange.newBuilder().setReplace(StagedChange.Replace.getDefaultInstance()));
+        if (ClusterChanges.takesPart(member(admin, id))) {
+            carryOut(admin, id, StagedChange.newBuilder().setReplace(StagedChange.Replace.getDefaultInstance()));
         } else {
             awaitMoves(admin, patience);
         }
     }
 
-    private void leave(AdminConnection admin, ClusterFile.Node node, boolean runs) throws InterruptedException {
-        Member member = member(admin, node);
+    private void leave(AdminConnection admin, ClusterFile.Node node, String id, boolean runs)
+            throws InterruptedException {
+        Member member = member(admin, id);
         if (member.getStatus() == MemberStatus.MEMBER_STATUS_LEFT) {
             say(node.id() + " has left the cluster already");
             return;
@@ -99,7 +101,7 @@ public final class DevRemoveCommand extends DevCommand {
             throw cannotSend(node);
         }
         if (member.getStatus() != MemberStatus.MEMBER_STATUS_DRAINING) {
-            carryOut(admin, node, StagedChange.newBuilder().setLeave(StagedChange.Leave.getDefaultInstance()));
+            carryOut(admin, id, StagedChange.newBuilder().setLeave(StagedChange.Leave.getDefaultInstance()));
         } else if (member.getSlots() > 0 && member.getSlotsLeaving() == 0) {
             // Its moves were cancelled.
             commitAndWait(admin, patience);
@@ -108,32 +110,41 @@ public final class DevRemoveCommand extends DevCommand {
             awaitMoves(admin, patience);
         }
         // The wait also ends if the leave is taken back.
-        requireLeft(member(admin, node));
+        requireLeft(member(admin, id));
     }
 
-    private void carryOut(AdminConnection admin, ClusterFile.Node node, StagedChange.Builder change)
-            throws InterruptedException {
-        ClusterChanges.stage(admin, change.setNode(node.id()).build());
+    private void carryOut(AdminConnection admin, String id, StagedChange.Builder change) throws InterruptedException {
+        ClusterChanges.stage(admin, change.setNode(id).build());
         try {
             commitAndWait(admin, patience);
         } catch (CommandFailure failure) {
             if (failure.exitCode() == ExitCode.PRECONDITION) {
                 // Or the change would be part of the next plan.
-                ClusterChanges.unstage(admin, node.id());
+                ClusterChanges.unstage(admin, id);
             }
             throw failure;
         }
     }
 
+    /** A node that was replaced returns under a new id, in its old folder and at its old address. */
+    private static String memberId(AdminConnection admin, ClusterFile.Node node) {
+        return ClusterChanges.cluster(admin).getMembersList().stream()
+                .filter(member -> ClusterChanges.takesPart(member)
+                        && member.getAdminAddress().equals(node.adminAddress()))
+                .map(Member::getId)
+                .findFirst()
+                .orElse(node.id());
+    }
+
     /** The ring forgets a member some time after it has left, but never uses its number again. A node that has not joined has no status. */
-    private static Member member(AdminConnection admin, ClusterFile.Node node) {
+    private static Member member(AdminConnection admin, String id) {
         GetClusterResponse ring = ClusterChanges.cluster(admin);
-        Member.Builder unlisted = Member.newBuilder().setId(node.id());
-        if (node.number() < ring.getNextNodeNumber()) {
+        Member.Builder unlisted = Member.newBuilder().setId(id);
+        if (Integer.parseInt(id.substring(1)) < ring.getNextNodeNumber()) {
             unlisted.setStatus(MemberStatus.MEMBER_STATUS_LEFT);
         }
         return ring.getMembersList().stream()
-                .filter(member -> member.getId().equals(node.id()))
+                .filter(member -> member.getId().equals(id))
                 .findFirst()
                 .orElse(unlisted.build());
     }

@@ -143,9 +143,7 @@ public final class DevUpCommand extends DevCommand {
         if (nodes != null && (nodes < 1 || nodes > MOST_NODES)) {
             throw CommandFailure.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
-        require(
-                port == null || (port >= FreePorts.LEAST_FIRST && port <= FreePorts.MOST_FIRST),
-                "--port must be " + FreePorts.LEAST_FIRST + " to " + FreePorts.MOST_FIRST + ", not " + port);
+        checkPort();
         checkHeap(heap);
         readBuckets();
         checkNames();
@@ -177,12 +175,25 @@ public final class DevUpCommand extends DevCommand {
         return ExitCode.OK;
     }
 
+    private void checkPort() {
+        int count = (nodes == null ? DEFAULT_NODES : nodes) * Math.max(1, names.size());
+        int most = FreePorts.mostFirst(count);
+        require(
+                port == null || (port >= ClusterFolder.LEAST_FIRST_PORT && port <= most),
+                "--port must be " + ClusterFolder.LEAST_FIRST_PORT + " to " + most + " for " + count
+                        + (count == 1 ? " node" : " nodes") + ", not " + port);
+    }
+
     private void settleFirstPort() throws IOException {
         if (!top().holdsCluster() && linked().isEmpty()) {
             top().setFirstPort(Optional.ofNullable(port));
-        } else if (port != null && !port.equals(top().firstPort().orElse(FreePorts.USUAL_FIRST))) {
-            throw CommandFailure.precondition(
-                    "the cluster in " + top().root() + " was created without --port " + port, OTHER_CLUSTER);
+        } else if (port != null) {
+            int first = top().firstPort().orElse(FreePorts.USUAL_FIRST);
+            if (first != port) {
+                throw CommandFailure.precondition(
+                        "the cluster in " + top().root() + " was created with --port " + first + ", not " + port,
+                        OTHER_CLUSTER);
+            }
         }
     }
 

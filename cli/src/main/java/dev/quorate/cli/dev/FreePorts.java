@@ -21,8 +21,6 @@ import java.util.function.IntPredicate;
  */
 final class FreePorts {
     static final int USUAL_FIRST = 7400;
-    static final int LEAST_FIRST = 1024;
-    static final int MOST_FIRST = 31_990;
 
     /** Three ports, and that of the page. */
     static final int OF_A_NODE = 4;
@@ -74,6 +72,11 @@ final class FreePorts {
 
     static FreePorts of(ClusterFolder folder) throws IOException {
         return folder.firstPort().map(FreePorts::beginningAt).orElse(USUAL);
+    }
+
+    /** The highest first port that leaves room for so many nodes. */
+    static int mostFirst(int nodes) {
+        return ClusterFolder.MOST_FIRST_PORT - (nodes - 1) * STEP;
     }
 
     /** The proxies take the ports between those of the nodes, so that the whole cluster needs one short range. */

@@ -45,14 +45,14 @@ final class LinkProxy {
         proxy.links().forEach(link -> ports.put(direction(link), link.port()));
         Set<Integer> taken = new TreeSet<>(ports.values());
         cluster.nodes().forEach(node -> taken.addAll(Relocation.ports(node)));
-        FreePorts free = FreePorts.of(folder);
         List<ClusterFile.ProxiedLink> links = new ArrayList<>();
         for (ClusterFile.Node from : cluster.nodes()) {
             for (ClusterFile.Node to : cluster.nodes()) {
                 if (from.number() != to.number()) {
-                    int port = ports.computeIfAbsent(
-                            new Direction(from.number(), to.number()),
-                            unlinked -> free.beside(taken).betweenNodes());
+                    Integer kept = ports.get(new Direction(from.number(), to.number()));
+                    int port = kept != null
+                            ? kept
+                            : FreePorts.of(folder).beside(taken).betweenNodes();
                     taken.add(port);
                     links.add(new ClusterFile.ProxiedLink(from.number(), to.number(), port));
                 }

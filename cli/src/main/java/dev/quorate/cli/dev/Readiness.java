@@ -103,7 +103,7 @@ final class Readiness {
 
     /**
      * Until each node also answers reads, or for ten seconds: a node that lost its disk must first compare its data with the other owners, which may take
-     * long, and takes writes meanwhile.
+     * long, and takes writes meanwhile. A node that gives no status at all gets more time.
      */
     void awaitRecovery(List<ClusterFile.Node> started) throws IOException, InterruptedException {
         long leaveAtNanos = Math.min(giveUpAtNanos, System.nanoTime() + RECOVERY_PATIENCE.toNanos());

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * its configuration, data and log, and files of the proxy if there is one. Removing the folder of a stopped cluster removes the cluster.
  */
 public final class ClusterFolder {
+    public static final int LEAST_FIRST_PORT = 1024;
+    public static final int MOST_FIRST_PORT = 31_990;
+
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private static final String DEFAULT = ".quorate/dev";
@@ -179,12 +182,13 @@ public final class ClusterFolder {
         }
         String text =
                 Files.readString(firstPortFile(), StandardCharsets.ISO_8859_1).strip();
-        if (!text.matches("[1-9][0-9]{0,4}")) {
+        int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+        if (port < LEAST_FIRST_PORT || port > MOST_FIRST_PORT) {
             throw CommandFailure.precondition(
-                    firstPortFile() + " does not hold a port",
+                    firstPortFile() + " does not hold a port from " + LEAST_FIRST_PORT + " to " + MOST_FIRST_PORT,
                     "write a port into it, or delete it for the usual ports");
         }
-        return Optional.of(Integer.valueOf(text));
+        return Optional.of(port);
     }
 
     public void setFirstPort(Optional<Integer> port) throws IOException {
@@ -196,7 +200,7 @@ public final class ClusterFolder {
     }
 
     private Path firstPortFile() {
-        return root.resolve("first-port");
+        return root.resolve("first.port");
     }
 
     /** The plan of 'dev up --from-snapshot', until all nodes have their data. */

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterFolderTest {
     private static final ClusterFile.Node FIRST =
@@ -129,6 +131,15 @@ class ClusterFolderTest {
         assertThat(new Place(temporary.toString(), "(dev=1,ino=5)").isSame(now))
                 .as("the original is still there")
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "80", "99999", "nine"})
+    void aDamagedFirstPortIsRefusedWithItsFile(String text) throws IOException {
+        Path file = Files.writeString(temporary.resolve("first.port"), text);
+
+        assertThatThrownBy(new ClusterFolder(temporary)::firstPort)
+                .hasMessageContaining(file + " does not hold a port from 1024 to 31990");
     }
 
     @Test
