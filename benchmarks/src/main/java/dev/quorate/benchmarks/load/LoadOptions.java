@@ -41,7 +41,8 @@ public final class LoadOptions {
             names = "--duration",
             paramLabel = "DURATION",
             defaultValue = "10s",
-            description = "Duration of the measurement. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Duration of the measurement. 'kvctl bench' goes on for up to --timeout if no operation has succeeded by then. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(

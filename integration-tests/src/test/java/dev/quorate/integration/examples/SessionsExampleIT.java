@@ -103,6 +103,9 @@ final class SessionsExampleIT {
                 for (Shopper session : sessions) {
                     session.assertLoggedOut();
                 }
+                assertThat(shop.log().lines().filter(line -> line.contains("Booting worker")))
+                        .as("no worker has ended and been replaced")
+                        .hasSize(SessionsShop.WORKERS);
                 System.out.printf(
                         "SessionsExampleIT: %d sessions, %d changed by several workers, %d adds repeated%n",
                         sessions.size(),

@@ -118,7 +118,7 @@ final class LinearizabilityIT {
     }
 
     private JsonObject verdictOn(String type, Faults faults) throws Exception {
-        cluster.administer("bucket", "create", type, "--type", type);
+        cluster.createBucket(type, "--type", type);
         String options = "-bucket %s -ca '%s' -token %s -rate %s"
                 .formatted(
                         type,

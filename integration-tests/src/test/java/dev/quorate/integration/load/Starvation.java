@@ -86,8 +86,11 @@ public final class Starvation {
 
     /** A call that a starved node has failed goes on to the next one, and ends with the reason of that node if it stops or starts. */
     private static boolean wentOnToARestartingNode(QuorateException failure) {
+        List<QuorateException.Attempt> attempts = failure.attempts();
         return OF_A_RESTART.contains(failure.reason())
-                && failure.attempts().stream()
+                && attempts.stream()
+                        .filter(attempt -> !attempt.address()
+                                .equals(attempts.get(attempts.size() - 1).address()))
                         .map(QuorateException.Attempt::cause)
                         .anyMatch(cause -> explainsOutput(cause) || cause.startsWith("no connection after"));
     }

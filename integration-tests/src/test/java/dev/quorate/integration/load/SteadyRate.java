@@ -28,7 +28,7 @@ public final class SteadyRate {
     private final Semaphore room;
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final OpenLoop loop;
-    private volatile @Nullable RuntimeException defect;
+    private volatile @Nullable Throwable defect;
 
     /**
      * @param rate operations a second, by the seconds since the start
@@ -88,7 +88,7 @@ public final class SteadyRate {
         public void start(Target.Operation ignored, byte[] key, Completion completion) {
             try {
                 var unused = operation.apply(next++).whenComplete((answer, failure) -> ended(failure, completion));
-            } catch (RuntimeException thrown) {
+            } catch (RuntimeException | AssertionError thrown) {
                 defect = thrown;
                 ended(thrown, completion);
             }
