@@ -55,6 +55,7 @@ public record FormerSdks(Path folder, Path suite, Path work) {
                 .replaceAll("(millis: \\{from: \\d+), to: \\d+", "$1")
                 .replace("watched: true} -> {writtenAt: 3}", "watched: true, eventually: true} -> {writtenAt: 3}")
                 .replace(", timeout: 10000}", "}")
+                .replace("read {touch: 900000} -> {expiresIn: null}", "read {touch: 100000} -> {expiresIn: null}")
                 .replace("timeout: 2000} -> {error: DEADLINE", "timeout: 4500} -> {error: DEADLINE")
                 .replace("DEADLINE, unknown: true, millis: {from: 1900", "DEADLINE, unknown: true, millis: {from: 4400")
                 .replace("read {codec: hex} -> {siblings", "read {codec: hex, distinct: true} -> {siblings")
