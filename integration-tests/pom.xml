@@ -57,8 +57,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <!-- The same on every machine. The long classes of upgrade, sdk and redis come early, so that none runs alone at the end. One JVM
-               runs OwnNodesBenchIT while the other runs the classes around it, which take turns with the ports of kvctl dev. -->
+          <!-- The same on every machine. The long classes of upgrade, sdk and redis come early, so that none runs alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>

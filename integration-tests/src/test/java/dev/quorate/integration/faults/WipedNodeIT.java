@@ -116,8 +116,7 @@ final class WipedNodeIT {
         System.out.printf(
                 "WipedNodeIT: a round of all nodes with all others, when there is nothing to repair: %d bytes%n",
                 bytes);
-        // Each event loop leads its own exchanges, and a node that has missed a starved peer compares with it once
-        // more.
+        // Each event loop leads its own exchanges. A node that has missed a starved peer compares with it again.
         double begun = cluster.sum("anti_entropy_exchanges_under_way") + endedExchanges(cluster) - endedBefore;
         long comparisons = (long) Math.ceil(begun / cluster.node(1).metric("loops"));
         assertThat(bytes)
