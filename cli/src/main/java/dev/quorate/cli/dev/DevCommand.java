@@ -128,7 +128,7 @@ abstract class DevCommand extends KvctlCommand {
         return LocalCluster.existing(folder, file, launcher(), this::say);
     }
 
-    /** See {@link #findRunning}. Looks for the cluster first, because the lock would create its folder. */
+    /** See {@link #findRunning}. Looks for the cluster first, for the next step if there is none. */
     final ClusterFolder.Lock lockExisting() throws IOException, InterruptedException {
         findRunning();
         existing();
@@ -144,7 +144,7 @@ abstract class DevCommand extends KvctlCommand {
 
     /** Waits for the lock only if the cluster has an autoscaler, which takes it for moments. */
     static ClusterFolder.Lock lock(ClusterFolder folder) throws IOException, InterruptedException {
-        return folder.lock(Files.exists(folder.autoscaler()) ? AUTOSCALER_PATIENCE : Duration.ZERO, () -> {});
+        return folder.lockExisting(Files.exists(folder.autoscaler()) ? AUTOSCALER_PATIENCE : Duration.ZERO);
     }
 
     static ClusterFile.Node node(LocalCluster cluster, String id) {

@@ -77,11 +77,12 @@ public final class LocalMachines implements FolderMachines {
     }
 
     private ClusterFolder.Lock lock() throws IOException, InterruptedException {
-        // First, because the lock would create the folder again.
-        file();
         try {
-            return folder.lock(LOCK_PATIENCE, () -> {});
-        } catch (CommandFailure busy) {
+            return folder.lockExisting(LOCK_PATIENCE);
+        } catch (CommandFailure failure) {
+            if (!exists()) {
+                throw failure;
+            }
             throw new NotYet("another kvctl is changing the cluster");
         }
     }

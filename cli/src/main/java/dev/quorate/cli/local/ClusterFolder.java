@@ -18,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -456,10 +457,38 @@ public final class ClusterFolder {
      * @param waits called once if there is one
      */
     public Lock lock(Duration patience, Runnable waits) throws IOException, InterruptedException {
+        return awaitLock(patience, waits, true);
+    }
+
+    /** For a cluster that exists. If another command deletes it meanwhile, this fails and does not bring its folder back. */
+    public Lock lockExisting(Duration patience) throws IOException, InterruptedException {
+        Lock lock = awaitLock(patience, () -> {}, false);
+        if (holdsCluster()) {
+            return lock;
+        }
+        try (lock) {
+            deleteLockAndEmptyFolder();
+        }
+        throw deletedMeanwhile();
+    }
+
+    private CommandFailure deletedMeanwhile() {
+        return new CommandFailure(
+                ExitCode.NOT_FOUND,
+                "another kvctl has deleted the cluster in " + root,
+                "create one with 'kvctl dev up'");
+    }
+
+    private Lock awaitLock(Duration patience, Runnable waits, boolean mayCreate)
+            throws IOException, InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         for (boolean first = true; ; first = false) {
-            create();
-            Lock lock = tryLock(root.resolve("cluster.lock"));
+            if (mayCreate) {
+                create();
+            } else if (!holdsCluster()) {
+                throw deletedMeanwhile();
+            }
+            Lock lock = tryLock(lockFile());
             if (lock != null) {
                 return lock;
             }
@@ -474,6 +503,10 @@ public final class ClusterFolder {
             }
             Thread.sleep(LOCK_POLL_MILLIS);
         }
+    }
+
+    private Path lockFile() {
+        return root.resolve("cluster.lock");
     }
 
     private static @Nullable Lock tryLock(Path file) throws IOException {
@@ -535,13 +568,17 @@ public final class ClusterFolder {
             delete(file);
         }
         forgetCluster();
-        Files.deleteIfExists(root.resolve("cluster.lock"));
-        boolean empty;
+        deleteLockAndEmptyFolder();
+    }
+
+    private void deleteLockAndEmptyFolder() throws IOException {
+        Files.deleteIfExists(lockFile());
         try (Stream<Path> left = Files.list(root)) {
-            empty = left.findAny().isEmpty();
-        }
-        if (empty) {
-            Files.delete(root);
+            if (left.findAny().isEmpty()) {
+                Files.delete(root);
+            }
+        } catch (DirectoryNotEmptyException | NoSuchFileException takenOver) {
+            // Another command has the lock now. It either creates a cluster, or deletes the folder itself.
         }
     }
 
