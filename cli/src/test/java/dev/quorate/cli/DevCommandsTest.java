@@ -8,15 +8,18 @@ import com.google.gson.JsonParser;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Processes of a local cluster, with a script in place of the node: what kvctl does with processes is real. */
 @EnabledOnOs(OS.LINUX)
@@ -156,6 +161,50 @@ class DevCommandsTest {
                 .contains("disk on fire", "the command was not run")
                 .doesNotContain("dev up");
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void aRunEndsTheAutoscalerOfItsCluster() throws Exception {
+        nodeIs("pwd >" + folder + "/started; until [ -e " + folder + "/end ]; do sleep 0.01; done");
+        Map<String, String> variables = Map.of("KVCTL_HOME", folder.toString(), "TMPDIR", folder.toString());
+        FutureTask<Run> run =
+                new FutureTask<>(() -> Run.of(folder, variables, "", "dev", "run", "--wait", "1h", "--", "true"));
+        new Thread(run, "dev-run").start();
+        Process autoscaler = null;
+        try {
+            String nodeFolder = await().ignoreException(NoSuchFileException.class)
+                    .until(() -> Files.readString(folder.resolve("started")), text -> text.endsWith("\n"));
+            ClusterFolder own = new ClusterFolder(Path.of(nodeFolder.strip()).getParent());
+            autoscaler = new ProcessBuilder("sleep", "600")
+                    .directory(own.root().toFile())
+                    .start();
+            ProcessIdentity identity = ProcessIdentity.of(autoscaler.pid()).orElseThrow();
+            new CompanionFile(List.of(), own.root().toString(), identity).write(own, own.autoscaler());
+
+            Files.createFile(folder.resolve("end"));
+
+            assertThat(run.get().err()).contains("n1 ended");
+            assertThat(identity.alive()).isFalse();
+        } finally {
+            Files.writeString(folder.resolve("end"), "");
+            if (autoscaler != null) {
+                autoscaler.destroyForcibly();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"faults.json, status", "ports.json, up"})
+    void aDamagedFileIsNamedAndTheClusterCanBeDeleted(String name, String command) throws IOException {
+        upWithNodesThatEnd("--nodes", "1");
+        Path file = Files.writeString(folder.resolve(".quorate/dev").resolve(name), "{");
+
+        Run run = kvctl("dev", command);
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("cannot read " + file, "next: ", "kvctl dev down");
+        assertThat(kvctl("dev", "down", "--wipe").exitCode()).isZero();
+        assertThat(file.getParent()).doesNotExist();
     }
 
     @Test

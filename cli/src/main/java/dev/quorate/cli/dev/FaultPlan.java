@@ -3,13 +3,12 @@ package dev.quorate.cli.dev;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.quorate.cli.faults.Direction;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.StateFile;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,12 +55,15 @@ public record FaultPlan(long revision, SortedMap<Direction, Disturbance> disturb
                         .cut();
     }
 
-    static FaultPlan read(ClusterFolder folder) throws IOException {
-        if (!Files.exists(folder.faults())) {
-            return NONE;
-        }
-        JsonObject json =
-                JsonParser.parseString(Files.readString(folder.faults())).getAsJsonObject();
+    static FaultPlan read(ClusterFolder folder) {
+        return StateFile.read(
+                        folder.faults(),
+                        FaultPlan::decode,
+                        "run 'kvctl dev down', which ends all cuts and disturbances, and then 'kvctl dev up'")
+                .orElse(NONE);
+    }
+
+    private static FaultPlan decode(JsonObject json) {
         SortedMap<Direction, Disturbance> disturbances = new TreeMap<>();
         for (JsonElement element : json.getAsJsonArray("disturbances")) {
             JsonObject entry = element.getAsJsonObject();

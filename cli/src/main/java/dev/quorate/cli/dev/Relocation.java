@@ -2,12 +2,12 @@ package dev.quorate.cli.dev;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.quorate.cli.connect.AnsweringNode;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.StateFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,23 +126,22 @@ final class Relocation {
 
     /** Makes the changes that {@code ports.json} lists. If a command is interrupted between two files, the next one completes them. */
     private ClusterFile finish(ClusterFile cluster) throws IOException {
-        if (!Files.exists(folder.relocation())) {
+        Journal journal = StateFile.read(
+                        folder.relocation(),
+                        Journal::decode,
+                        "correct that file, or delete the cluster and its data with 'kvctl dev down --wipe'")
+                .orElse(null);
+        if (journal == null) {
             return cluster;
         }
-        JsonObject journal =
-                JsonParser.parseString(Files.readString(folder.relocation())).getAsJsonObject();
-        JsonElement otherId = journal.remove(CLUSTER_ID);
-        String clusterId = otherId == null ? cluster.clusterId() : otherId.getAsString();
-        SortedMap<Integer, Integer> moves = new TreeMap<>();
-        journal.entrySet()
-                .forEach(move -> moves.put(
-                        Integer.valueOf(move.getKey()), move.getValue().getAsInt()));
+        String clusterId = journal.otherId().orElse(cluster.clusterId());
+        SortedMap<Integer, Integer> moves = journal.moves();
         for (ClusterFile.Node node : cluster.nodes()) {
             if (Files.exists(folder.configuration(node))) {
                 String yaml = folder.readConfiguration(node).replace(cluster.clusterId(), clusterId);
                 folder.writeSecret(folder.configuration(node), moved(yaml, moves));
             }
-            if (otherId != null) {
+            if (journal.otherId().isPresent()) {
                 folder.giveData(node, clusterId);
             }
         }
@@ -150,6 +149,17 @@ final class Relocation {
         folder.write(moved);
         Files.delete(folder.relocation());
         return moved;
+    }
+
+    /** @param moves from each former port to its new one */
+    private record Journal(Optional<String> otherId, SortedMap<Integer, Integer> moves) {
+        static Journal decode(JsonObject json) {
+            Optional<String> otherId =
+                    Optional.ofNullable(json.remove(CLUSTER_ID)).map(JsonElement::getAsString);
+            SortedMap<Integer, Integer> moves = new TreeMap<>();
+            json.asMap().forEach((from, to) -> moves.put(Integer.valueOf(from), to.getAsInt()));
+            return new Journal(otherId, moves);
+        }
     }
 
     /** Changes only the ports: the user may have edited the rest of the file. */

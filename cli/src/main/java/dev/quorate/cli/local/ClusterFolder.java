@@ -6,9 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
@@ -45,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFolder {
     public static final int LEAST_FIRST_PORT = 1024;
     public static final int MOST_FIRST_PORT = 31_990;
+
+    /** The next step if the file that lists the processes of a folder is damaged. */
+    static final String DELETE_IT = "stop the nodes that still run from that folder, then delete it";
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
@@ -280,11 +281,7 @@ public final class ClusterFolder {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "cannot read " + file + ": " + e.getMessage(),
-                    "stop the nodes that still run from that folder, then delete it",
-                    e);
+            throw new CommandFailure(ExitCode.FAILURE, "cannot read " + file + ": " + e.getMessage(), DELETE_IT, e);
         }
     }
 
@@ -330,17 +327,14 @@ public final class ClusterFolder {
         return clusterId(file).equals(clusterId(clusterFile())) ? Optional.of(there) : Optional.empty();
     }
 
-    private static Optional<Place> place(Path clusterFile) throws IOException {
-        return Place.fromJson(json(clusterFile).getAsJsonObject("folder"));
+    private static Optional<Place> place(Path clusterFile) {
+        return StateFile.read(clusterFile, json -> Place.fromJson(json.getAsJsonObject("folder")), DELETE_IT)
+                .orElse(Optional.empty());
     }
 
-    private static String clusterId(Path clusterFile) throws IOException {
-        JsonElement id = json(clusterFile).get("clusterId");
-        return id == null ? "" : id.getAsString();
-    }
-
-    private static JsonObject json(Path clusterFile) throws IOException {
-        return JsonParser.parseString(Files.readString(clusterFile)).getAsJsonObject();
+    private static String clusterId(Path clusterFile) {
+        return StateFile.read(clusterFile, json -> json.get("clusterId").getAsString(), DELETE_IT)
+                .orElse("");
     }
 
     public void write(ClusterFile cluster) throws IOException {

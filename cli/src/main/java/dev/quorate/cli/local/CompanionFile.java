@@ -2,12 +2,8 @@ package dev.quorate.cli.local;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,25 +34,20 @@ public record CompanionFile(
     }
 
     private static Optional<CompanionFile> read(ClusterFolder folder, Path file, String command) {
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        try {
-            JsonObject json = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
-            ProcessIdentity process = ClusterFile.process(json);
-            return Optional.of(new CompanionFile(
-                    json.getAsJsonArray("options").asList().stream()
-                            .map(JsonElement::getAsString)
-                            .toList(),
-                    json.get("root").getAsString(),
-                    ClusterFolder.strange(process, folder.root()) ? null : process));
-        } catch (IOException | RuntimeException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "cannot read " + file + ": " + e.getMessage(),
-                    "stop '" + command + "' if it still runs for that folder, then delete the file",
-                    e);
-        }
+        return StateFile.read(
+                file,
+                json -> decode(json, folder),
+                "stop '" + command + "' if it still runs for that folder, then delete the file");
+    }
+
+    private static CompanionFile decode(JsonObject json, ClusterFolder folder) {
+        ProcessIdentity process = ClusterFile.process(json);
+        return new CompanionFile(
+                json.getAsJsonArray("options").asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList(),
+                json.get("root").getAsString(),
+                ClusterFolder.strange(process, folder.root()) ? null : process);
     }
 
     public void write(ClusterFolder folder, Path file) throws IOException {

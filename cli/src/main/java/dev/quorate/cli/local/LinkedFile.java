@@ -2,12 +2,10 @@ package dev.quorate.cli.local;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,26 +17,17 @@ import java.util.Optional;
  */
 public record LinkedFile(List<String> names, int founded, ClusterFile.Proxy proxy) {
     public static Optional<LinkedFile> read(ClusterFolder folder) {
-        if (!Files.exists(folder.linkedFile())) {
-            return Optional.empty();
-        }
-        try {
-            JsonObject json = JsonParser.parseString(Files.readString(folder.linkedFile()))
-                    .getAsJsonObject();
-            ClusterFile.Proxy proxy = ClusterFile.proxy(json.getAsJsonObject("proxy"));
-            return Optional.of(new LinkedFile(
-                    json.getAsJsonArray("names").asList().stream()
-                            .map(JsonElement::getAsString)
-                            .toList(),
-                    json.get("founded").getAsInt(),
-                    ClusterFolder.strange(proxy.process(), folder.root()) ? proxy.with(null) : proxy));
-        } catch (IOException | RuntimeException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "cannot read " + folder.linkedFile() + ": " + e.getMessage(),
-                    "stop the nodes that still run from that folder, then delete it",
-                    e);
-        }
+        return StateFile.read(folder.linkedFile(), json -> decode(json, folder), ClusterFolder.DELETE_IT);
+    }
+
+    private static LinkedFile decode(JsonObject json, ClusterFolder folder) {
+        ClusterFile.Proxy proxy = ClusterFile.proxy(json.getAsJsonObject("proxy"));
+        return new LinkedFile(
+                json.getAsJsonArray("names").asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList(),
+                json.get("founded").getAsInt(),
+                ClusterFolder.strange(proxy.process(), folder.root()) ? proxy.with(null) : proxy);
     }
 
     public void write(ClusterFolder folder) throws IOException {

@@ -1,15 +1,10 @@
 package dev.quorate.cli.local;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.quorate.cli.faults.Pauses;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -20,24 +15,18 @@ import java.util.Optional;
 public record PausesFile(Pauses pauses, ProcessIdentity pauser) {
     /** Empty unless that process runs. A copy of a cluster's folder has the original's file, but no process of the node. */
     public static Optional<PausesFile> running(ClusterFolder folder, ClusterFile.Node node) {
-        Path file = folder.pauses(node);
-        try {
-            JsonObject json = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
-            Pauses pauses = new Pauses(
-                    Duration.ofMillis(json.get("lengthMillis").getAsLong()),
-                    Duration.ofMillis(json.get("periodMillis").getAsLong()));
-            return Optional.ofNullable(ClusterFile.process(json))
-                    .filter(pauser -> node.process() != null && pauser.alive())
-                    .map(pauser -> new PausesFile(pauses, pauser));
-        } catch (NoSuchFileException none) {
-            return Optional.empty();
-        } catch (IOException | RuntimeException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "cannot read " + file + ": " + e.getMessage(),
-                    "delete that file; pauses that go on end with the node",
-                    e);
-        }
+        return StateFile.read(
+                        folder.pauses(node),
+                        PausesFile::decode,
+                        "delete that file; pauses that go on end with the node")
+                .filter(file -> node.process() != null && file.pauser().alive());
+    }
+
+    private static PausesFile decode(JsonObject json) {
+        Pauses pauses = new Pauses(
+                Duration.ofMillis(json.get("lengthMillis").getAsLong()),
+                Duration.ofMillis(json.get("periodMillis").getAsLong()));
+        return new PausesFile(pauses, Objects.requireNonNull(ClusterFile.process(json), "it names no process"));
     }
 
     public void write(ClusterFolder folder, ClusterFile.Node node) throws IOException {

@@ -120,6 +120,19 @@ class ProxiedClusterTest {
     }
 
     @Test
+    void aProxyWhoseStartFailsIsRecordedForTheNextCommand() throws Exception {
+        ClusterFile.Proxy first = proxy();
+        cluster.killAll();
+        folder.replace(folder.faults(), "{");
+
+        assertThatThrownBy(() -> cluster.launchAll(List.of())).hasMessageContaining("cannot read " + folder.faults());
+
+        assertThat(folder.read().orElseThrow().proxy().orElseThrow().process())
+                .isNotNull()
+                .isNotEqualTo(first.process());
+    }
+
+    @Test
     void theProxyOutlastsAnUnknownLinkAndADamagedPlan() throws Exception {
         cut(4, 5);
         FaultPlan plan = cluster.faults();
