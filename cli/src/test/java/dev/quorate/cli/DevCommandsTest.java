@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,8 +12,13 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.testing.FreePorts;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,6 +35,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Processes of a local cluster, with a script in place of the node: what kvctl does with processes is real. */
 @EnabledOnOs(OS.LINUX)
@@ -202,9 +209,36 @@ class DevCommandsTest {
         Run run = kvctl("dev", command);
 
         assertThat(run.exitCode()).isEqualTo(1);
-        assertThat(run.err()).contains("cannot read " + file, "next: ", "kvctl dev down");
+        assertThat(run.err()).contains("cannot read " + file + ": it is damaged", "next: ", "kvctl dev down");
         assertThat(kvctl("dev", "down", "--wipe").exitCode()).isZero();
         assertThat(file.getParent()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClusterThatIsDeletedDuringTheQuestionStaysDeleted(boolean linked) throws IOException {
+        upWithNodesThatEnd("--nodes", "1");
+        ClusterFolder top = new ClusterFolder(folder.resolve(".quorate/dev"));
+        if (linked) {
+            top.wipe(top.read().orElseThrow());
+            top.create();
+            new LinkedFile(List.of("east", "west"), 0, new ClusterFile.Proxy(List.of(), null)).write(top);
+        }
+        InputStream answer = new ByteArrayInputStream("y\n".getBytes(UTF_8)) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                kvctl("dev", "down", "--wipe");
+                return super.read(into, offset, length);
+            }
+        };
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(said, true, UTF_8);
+        Terminal terminal = new Terminal(answer, out, out, Map.of("KVCTL_HOME", folder.toString()), folder, true);
+
+        assertThat(Kvctl.run(terminal, "dev", "down", "--wipe")).as("%s", said).isZero();
+
+        assertThat(said.toString(UTF_8)).contains("nothing to stop");
+        assertThat(top.root()).doesNotExist();
     }
 
     @Test

@@ -128,7 +128,7 @@ abstract class DevCommand extends KvctlCommand {
         return LocalCluster.existing(folder, file, launcher(), this::say);
     }
 
-    /** See {@link #findRunning}. Looks for the cluster first, for the next step if there is none. */
+    /** See {@link #findRunning}. Looks for the cluster first, so that the error can name the clusters that run. */
     final ClusterFolder.Lock lockExisting() throws IOException, InterruptedException {
         findRunning();
         existing();
@@ -142,9 +142,13 @@ abstract class DevCommand extends KvctlCommand {
         return lock(folder());
     }
 
-    /** Waits for the lock only if the cluster has an autoscaler, which takes it for moments. */
     static ClusterFolder.Lock lock(ClusterFolder folder) throws IOException, InterruptedException {
-        return folder.lockExisting(Files.exists(folder.autoscaler()) ? AUTOSCALER_PATIENCE : Duration.ZERO);
+        return folder.lockExisting(lockPatience(folder));
+    }
+
+    /** A command waits for the lock only if the cluster has an autoscaler, which takes it for moments. */
+    static Duration lockPatience(ClusterFolder folder) {
+        return Files.exists(folder.autoscaler()) ? AUTOSCALER_PATIENCE : Duration.ZERO;
     }
 
     static ClusterFile.Node node(LocalCluster cluster, String id) {

@@ -25,28 +25,29 @@ public final class DevDownCommand extends DevCommand {
 
     @Override
     protected ExitCode run() throws Exception {
-        if (isForAllLinked()) {
-            stopLinked();
-            return ExitCode.OK;
-        }
-        ClusterFolder folder = folder();
-        if (folder.read().isEmpty()) {
-            say("no cluster in " + folder.root() + ": nothing to stop");
-            if (!running().isEmpty()) {
-                say("next: " + nextStep());
+        boolean linked = isForAllLinked();
+        ClusterFolder folder = linked ? top() : folder();
+        if (linked || folder.read().isPresent()) {
+            confirmWipe(folder);
+            if (linked ? stopLinked(folder) : stop(folder, "")) {
+                sayWhatIsLeft(folder, linked ? "the clusters" : "the cluster");
+                return ExitCode.OK;
             }
-            return ExitCode.OK;
         }
-        confirmWipe(folder);
-        stop(folder, "");
-        sayWhatIsLeft(folder, "the cluster");
+        say("no cluster in " + folder.root() + ": nothing to stop");
+        if (!running().isEmpty()) {
+            say("next: " + nextStep());
+        }
         return ExitCode.OK;
     }
 
-    private void stopLinked() throws IOException, InterruptedException {
-        ClusterFolder top = top();
-        confirmWipe(top);
-        try (ClusterFolder.Lock ignored = top.lock()) {
+    /** @return false if another command has deleted the clusters meanwhile */
+    private boolean stopLinked(ClusterFolder top) throws IOException, InterruptedException {
+        ClusterFolder.Lock lock = top.lockUnlessDeleted(lockPatience(top)).orElse(null);
+        if (lock == null) {
+            return false;
+        }
+        try (lock) {
             LinkedClusters clusters = linked().orElseThrow();
             for (String name : clusters.existing().keySet()) {
                 stop(top.linked(name), name + ": ");
@@ -56,7 +57,7 @@ public final class DevDownCommand extends DevCommand {
                 top.wipeRest();
             }
         }
-        sayWhatIsLeft(top, "the clusters");
+        return true;
     }
 
     private void confirmWipe(ClusterFolder folder) {
@@ -66,8 +67,13 @@ public final class DevDownCommand extends DevCommand {
         }
     }
 
-    private void stop(ClusterFolder folder, String prefix) throws IOException, InterruptedException {
-        try (ClusterFolder.Lock ignored = lock(folder)) {
+    /** @return false if another command has deleted the cluster meanwhile */
+    private boolean stop(ClusterFolder folder, String prefix) throws IOException, InterruptedException {
+        ClusterFolder.Lock lock = folder.lockUnlessDeleted(lockPatience(folder)).orElse(null);
+        if (lock == null) {
+            return false;
+        }
+        try (lock) {
             if (LocalAutoscaler.stop(folder)) {
                 say(prefix + "autoscaler stopped");
             }
@@ -87,6 +93,7 @@ public final class DevDownCommand extends DevCommand {
                 folder.wipe(file);
             }
         }
+        return true;
     }
 
     private void sayWhatIsLeft(ClusterFolder folder, String what) {

@@ -49,7 +49,7 @@ final class DevHealCommand extends DevCommand {
     }
 
     private boolean healLinked() throws IOException, InterruptedException {
-        try (ClusterFolder.Lock ignored = top().lock()) {
+        try (ClusterFolder.Lock ignored = lock(top())) {
             LinkedClusters clusters = linked().orElseThrow();
             boolean ofNodes = false;
             for (String name : clusters.existing().keySet()) {

@@ -31,7 +31,7 @@ abstract class NetworkCommand extends DevCommand {
     protected final ExitCode run() throws Exception {
         check();
         boolean betweenClusters = isForAllLinked();
-        try (ClusterFolder.Lock ignored = betweenClusters ? top().lock() : lockExisting()) {
+        try (ClusterFolder.Lock ignored = betweenClusters ? lock(top()) : lockExisting()) {
             act(betweenClusters ? linked().orElseThrow() : existing());
         }
         return ExitCode.OK;

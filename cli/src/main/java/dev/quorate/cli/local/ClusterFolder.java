@@ -333,7 +333,10 @@ public final class ClusterFolder {
     }
 
     private static String clusterId(Path clusterFile) {
-        return StateFile.read(clusterFile, json -> json.get("clusterId").getAsString(), DELETE_IT)
+        return StateFile.read(
+                        clusterFile,
+                        json -> json.get("clusterId").getAsString(),
+                        "restore that file, or move its folder to another place")
                 .orElse("");
     }
 
@@ -451,40 +454,46 @@ public final class ClusterFolder {
      * @param waits called once if there is one
      */
     public Lock lock(Duration patience, Runnable waits) throws IOException, InterruptedException {
-        return awaitLock(patience, waits, true);
+        return awaitLock(patience, waits, true).orElseThrow();
     }
 
-    /** For a cluster that exists. If another command deletes it meanwhile, this fails and does not bring its folder back. */
-    public Lock lockExisting(Duration patience) throws IOException, InterruptedException {
-        Lock lock = awaitLock(patience, () -> {}, false);
-        if (holdsCluster()) {
+    /** For a folder with a cluster or with linked ones. Empty if another command has deleted them meanwhile; the folder then stays deleted. */
+    public Optional<Lock> lockUnlessDeleted(Duration patience) throws IOException, InterruptedException {
+        Optional<Lock> lock = awaitLock(patience, () -> {}, false);
+        if (lock.isEmpty() || isInUse()) {
             return lock;
         }
-        try (lock) {
+        try (Lock ignored = lock.get()) {
             deleteLockAndEmptyFolder();
         }
-        throw deletedMeanwhile();
+        return Optional.empty();
     }
 
-    private CommandFailure deletedMeanwhile() {
-        return new CommandFailure(
-                ExitCode.NOT_FOUND,
-                "another kvctl has deleted the cluster in " + root,
-                "create one with 'kvctl dev up'");
+    /** Like {@link #lockUnlessDeleted}, for a command that fails without the cluster. */
+    public Lock lockExisting(Duration patience) throws IOException, InterruptedException {
+        return lockUnlessDeleted(patience)
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.NOT_FOUND,
+                        "another kvctl has deleted the cluster in " + root,
+                        "create one with 'kvctl dev up'"));
     }
 
-    private Lock awaitLock(Duration patience, Runnable waits, boolean mayCreate)
+    private boolean isInUse() {
+        return holdsCluster() || Files.exists(linkedFile());
+    }
+
+    private Optional<Lock> awaitLock(Duration patience, Runnable waits, boolean mayCreate)
             throws IOException, InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         for (boolean first = true; ; first = false) {
             if (mayCreate) {
                 create();
-            } else if (!holdsCluster()) {
-                throw deletedMeanwhile();
+            } else if (!isInUse()) {
+                return Optional.empty();
             }
             Lock lock = tryLock(lockFile());
             if (lock != null) {
-                return lock;
+                return Optional.of(lock);
             }
             if (System.nanoTime() >= giveUpAtNanos) {
                 throw new CommandFailure(

@@ -26,7 +26,7 @@ public record PausesFile(Pauses pauses, ProcessIdentity pauser) {
         Pauses pauses = new Pauses(
                 Duration.ofMillis(json.get("lengthMillis").getAsLong()),
                 Duration.ofMillis(json.get("periodMillis").getAsLong()));
-        return new PausesFile(pauses, Objects.requireNonNull(ClusterFile.process(json), "it names no process"));
+        return new PausesFile(pauses, Objects.requireNonNull(ClusterFile.process(json)));
     }
 
     public void write(ClusterFolder folder, ClusterFile.Node node) throws IOException {

@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,7 +30,9 @@ public final class StateFile {
                     decoder.apply(JsonParser.parseString(Files.readString(file)).getAsJsonObject()));
         } catch (NoSuchFileException deletedMeanwhile) {
             return Optional.empty();
-        } catch (IOException | RuntimeException e) {
+        } catch (CharacterCodingException | RuntimeException e) {
+            throw new CommandFailure(ExitCode.FAILURE, "cannot read " + file + ": it is damaged", remedy, e);
+        } catch (IOException e) {
             throw new CommandFailure(ExitCode.FAILURE, "cannot read " + file + ": " + e.getMessage(), remedy, e);
         }
     }

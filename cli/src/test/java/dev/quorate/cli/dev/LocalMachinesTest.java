@@ -8,7 +8,6 @@ import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
 import dev.quorate.cli.terminal.Terminal;
@@ -23,8 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,20 +82,6 @@ class LocalMachinesTest {
         cluster.launchAll(List.of(node));
         assertThatThrownBy(() -> machines.release(ended)).isInstanceOf(Machines.NotYet.class);
         assertThat(second().ended()).isFalse();
-    }
-
-    @Test
-    void aControllerThatWaitsForTheLockDoesNotBringADeletedFolderBack() throws Exception {
-        FutureTask<Inventory> list = new FutureTask<>(machines::list);
-        Thread controller = new Thread(list, "controller");
-        try (ClusterFolder.Lock ignored = folder.lock()) {
-            controller.start();
-            await().until(() -> controller.getState() == Thread.State.TIMED_WAITING || list.isDone());
-            folder.wipe(cluster.file());
-        }
-
-        assertThatThrownBy(list::get).isInstanceOf(ExecutionException.class);
-        assertThat(folder.root()).doesNotExist();
     }
 
     @Test

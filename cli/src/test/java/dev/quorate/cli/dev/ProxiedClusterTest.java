@@ -130,6 +130,9 @@ class ProxiedClusterTest {
         assertThat(folder.read().orElseThrow().proxy().orElseThrow().process())
                 .isNotNull()
                 .isNotEqualTo(first.process());
+        cluster.stopAll();
+        cluster.launchAll(List.of());
+        assertThat(proxy().alive()).isTrue();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Terminal;
@@ -13,9 +14,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +161,22 @@ class ClusterFolderTest {
         Files.delete(stranger);
         folder.write(CLUSTER);
         folder.wipe(CLUSTER);
+        assertThat(folder.root()).doesNotExist();
+    }
+
+    @Test
+    void aCommandThatWaitsForTheLockDoesNotBringAWipedFolderBack() throws Exception {
+        ClusterFolder folder = new ClusterFolder(temporary.resolve("dev"));
+        FutureTask<ClusterFolder.Lock> waiting = new FutureTask<>(() -> folder.lockExisting(Duration.ofHours(1)));
+        Thread command = new Thread(waiting, "command");
+        try (ClusterFolder.Lock ignored = folder.lock()) {
+            folder.write(CLUSTER);
+            command.start();
+            await().until(() -> command.getState() == Thread.State.TIMED_WAITING);
+            folder.wipe(CLUSTER);
+        }
+
+        assertThatThrownBy(waiting::get).hasMessageContaining("another kvctl has deleted the cluster");
         assertThat(folder.root()).doesNotExist();
     }
 
