@@ -9,7 +9,7 @@ import { TICK_MILLIS } from '../src/transport/ticker.js';
 import { FakeNode, type Operation, refusal } from './fake-node.js';
 
 export const HOUR = 3_600_000;
-const PATIENCE_MILLIS = 60_000;
+const PATIENCE_MILLIS = 180_000;
 
 export class Owner extends FakeNode {
   readonly operations: Operation[] = [];

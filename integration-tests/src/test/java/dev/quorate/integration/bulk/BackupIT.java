@@ -17,6 +17,7 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ScanEntry;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class BackupIT {
     private static final boolean FULL = Boolean.getBoolean("backup.full");
     private static final int KEYS = Integer.getInteger("keys", FULL ? 1_000_000 : 2_000);
     private static final int CARTS = KEYS / 100;
-    private static final Duration PATIENCE = Duration.ofMinutes(FULL ? 40 : 3);
+    private static final Duration PATIENCE = FULL ? Duration.ofMinutes(40) : Patience.LIMIT;
     private static final Path GUIDE = Path.of(System.getProperty("repository"), "docs/operate/backup.md");
 
     @TempDir

@@ -14,6 +14,7 @@ import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -52,7 +53,7 @@ final class ImportIT {
     private static final int REPEAT_DISTANCE = 3001;
 
     private static final int PUTS_IN_FLIGHT = 64;
-    private static final Duration PATIENCE = Duration.ofMinutes(LONG ? 60 : 3);
+    private static final Duration PATIENCE = LONG ? Duration.ofHours(1) : Patience.LIMIT;
 
     @TempDir
     Path folder;
