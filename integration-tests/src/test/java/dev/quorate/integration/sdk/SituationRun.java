@@ -33,6 +33,7 @@ final class SituationRun implements AutoCloseable {
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Object LARGE_BATCHES = new Object();
     private static final int LARGE_BATCH_KEYS = 200;
+    private static final int MOST_STALLS = 3;
     /** Rivals pause for at most 600 ms in all between their five tries. Such pauses do not part them if the calls take much longer. */
     private static final int SLOW_DRAW_MILLIS = 1500;
 
@@ -95,8 +96,11 @@ final class SituationRun implements AutoCloseable {
 
     private JsonObject lastResultOf(Line line) throws IOException {
         boolean eventually = line.fields().has("eventually");
+        AtomicInteger stalls = new AtomicInteger();
         return Repeats.until(
-                result -> line.accepts(result) || !(eventually || isLeftOpenByAStall(line, result)),
+                result -> line.accepts(result)
+                        || !(eventually
+                                || (isLeftOpenByAStall(line, result) && stalls.incrementAndGet() <= MOST_STALLS)),
                 () -> resultOf(line));
     }
 
