@@ -444,12 +444,9 @@ public final class ClusterFolder {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** One command at a time changes a cluster: two {@code dev up} side by side would start every node twice. */
-    public Lock lock() throws IOException, InterruptedException {
-        return lock(Duration.ZERO, () -> {});
-    }
-
     /**
+     * One command at a time changes a cluster: two {@code dev up} side by side would start every node twice. This creates the folder if it is missing.
+     *
      * @param patience how long to wait for another command that changes the cluster
      * @param waits called once if there is one
      */
@@ -460,7 +457,7 @@ public final class ClusterFolder {
     /** For a folder with a cluster or with linked ones. Empty if another command has deleted them meanwhile; the folder then stays deleted. */
     public Optional<Lock> lockUnlessDeleted(Duration patience) throws IOException, InterruptedException {
         Optional<Lock> lock = awaitLock(patience, () -> {}, false);
-        if (lock.isEmpty() || isInUse()) {
+        if (lock.isEmpty() || holdsAnyCluster()) {
             return lock;
         }
         try (Lock ignored = lock.get()) {
@@ -478,7 +475,7 @@ public final class ClusterFolder {
                         "create one with 'kvctl dev up'"));
     }
 
-    private boolean isInUse() {
+    private boolean holdsAnyCluster() {
         return holdsCluster() || Files.exists(linkedFile());
     }
 
@@ -488,7 +485,7 @@ public final class ClusterFolder {
         for (boolean first = true; ; first = false) {
             if (mayCreate) {
                 create();
-            } else if (!isInUse()) {
+            } else if (!holdsAnyCluster()) {
                 return Optional.empty();
             }
             Lock lock = tryLock(lockFile());

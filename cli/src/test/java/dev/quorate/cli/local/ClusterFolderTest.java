@@ -169,7 +169,7 @@ class ClusterFolderTest {
         ClusterFolder folder = new ClusterFolder(temporary.resolve("dev"));
         FutureTask<ClusterFolder.Lock> waiting = new FutureTask<>(() -> folder.lockExisting(Duration.ofHours(1)));
         Thread command = new Thread(waiting, "command");
-        try (ClusterFolder.Lock ignored = folder.lock()) {
+        try (ClusterFolder.Lock ignored = folder.lock(Duration.ZERO, () -> {})) {
             folder.write(CLUSTER);
             command.start();
             await().until(() -> command.getState() == Thread.State.TIMED_WAITING);
