@@ -43,7 +43,8 @@ final class CallObserver {
         RequestListener listener = call.listener;
         if (listener != null) {
             Duration took = Duration.ofNanos(call.engine.nanos() - call.startNanos);
-            tell(() -> listener.completed(request(call), took, call.attemptsMade, failure));
+            tell(() ->
+                    listener.completed(request(call), took, call.history().attempts() + call.sharedAttempts, failure));
         }
     }
 

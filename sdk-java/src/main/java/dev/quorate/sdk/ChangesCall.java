@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
 
 /** One page of the change feed. */

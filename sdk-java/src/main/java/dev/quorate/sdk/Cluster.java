@@ -1,8 +1,8 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.ClientLoop;
-import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,14 +28,8 @@ final class Cluster implements NodeConnection.Watcher {
         /** No seed could tell the ring. */
         void topologyUnavailable(List<Failure> seedFailures);
 
-        /** A node is back; each of these calls wants to know its boot. */
-        void nodeReturned(List<Call<?>> waiting);
-
         /** A gateway has greeted from another datacenter, and is about to get the calls that wait for it. */
         void gatewayIsFar(Node gateway);
-
-        /** A node could not be reached again. */
-        void nodeDidNotReturn(List<Call<?>> waiting, Failure failure);
     }
 
     private static final String AFTER_MISMATCH =
@@ -238,7 +232,7 @@ final class Cluster implements NodeConnection.Watcher {
             listener.gatewayIsFar(node);
         }
         epochReported(connection, connection.epoch());
-        listener.nodeReturned(node.takeAwaitingReturn());
+        node.takeAwaitingReturn().forEach(call -> call.driver.awaitGreeting(node));
     }
 
     @Override
@@ -268,7 +262,7 @@ final class Cluster implements NodeConnection.Watcher {
         if (failure.kind() == Failure.Kind.WRONG_CLUSTER) {
             Nodes.refuse(node, failure.text());
         }
-        listener.nodeDidNotReturn(node.takeAwaitingReturn(), failure);
+        node.takeAwaitingReturn().forEach(call -> call.attempts.didNotReturn(failure));
     }
 
     // ---- Topology ----

@@ -148,7 +148,7 @@ final class Creation<T> {
                 false,
                 nowNanos,
                 engine.deadlineNanos(nowNanos, options.timeout()));
-        delete.persistent = true;
+        delete.attempts.persist();
         return submit(delete, lane)
                 .handle((deleted, failure) -> {
                     long pauseNanos = ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << (round - 1));
@@ -166,7 +166,7 @@ final class Creation<T> {
 
     /** An earlier attempt at another coordinator has a version of its own, which the deletion does not cover. */
     private boolean mayBeDuplicated() {
-        return put.uncertain != null && options.allowDuplicates();
+        return put.history().isUncertain() && options.allowDuplicates();
     }
 
     private QuorateException unconfirmed(String why, @Nullable Throwable cause) {

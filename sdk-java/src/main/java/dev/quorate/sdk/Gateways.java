@@ -1,12 +1,10 @@
 package dev.quorate.sdk;
 
-import dev.quorate.sdk.transport.Failure;
+import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +14,9 @@ import org.jspecify.annotations.Nullable;
  * it again. Confined to the client's loop.
  */
 final class Gateways {
-    private static final int MAX_RECONNECTS_PER_CALL = 2;
 
     private final ClientSettings settings;
     private final Nodes nodes;
-
-    private final Map<String, ReconnectPace> paces = new HashMap<>();
 
     private List<Node> members = List.of();
     private List<String> addresses = List.of();
@@ -86,9 +81,8 @@ final class Gateways {
         Node gateway = best(call, except, nowNanos);
         if (member != null && !member.isInTrouble(nowNanos)) {
             // One failed member is enough: where a network drops the packets, each further one would cost a timeout.
-            boolean doubtful = call.node != null
-                    || !call.unreached.isEmpty()
-                    || members.stream().anyMatch(each -> each.isInTrouble(nowNanos));
+            boolean doubtful =
+                    !call.history().isEmpty() || members.stream().anyMatch(each -> each.isInTrouble(nowNanos));
             // A gateway whose node is silent will do, since the client connects to it anew.
             return doubtful && gateway != null && gateway.hasAnswered() && !gateway.isLost() ? gateway : member;
         }
@@ -127,27 +121,18 @@ final class Gateways {
                 .thenComparingDouble(gateway -> gateway.connection.cost().ofCall());
     }
 
-    /** Whether a call that has lost this connection can use the address again, since a new connection to a load balancer leads to another node. */
-    boolean grantRetry(Call<?> call, Node failed) {
-        return contains(failed.connection) && call.gatewayReconnects++ < MAX_RECONNECTS_PER_CALL;
-    }
-
     /** Opens a new connection to a gateway whose node lags or asks for no keys. Does nothing for a member. */
     void leaveIfUnfit(Node node, long nowNanos) {
-        NodeConnection connection = node.connection;
-        if (addresses.isEmpty() || !contains(connection) || !node.isConnected() || !node.seemsUnfit(nowNanos)) {
-            return;
-        }
-        ReconnectPace pace = paces.computeIfAbsent(connection.address(), address -> new ReconnectPace());
-        if (pace.allows(connection.node(), nowNanos) && connection.reconnect()) {
-            pace.reconnected(connection.node(), nowNanos);
+        if (!addresses.isEmpty() && contains(node.connection) && node.isConnected() && node.seemsUnfit(nowNanos)) {
+            node.reconnect(nowNanos);
         }
     }
 
     /** A gateway that leads to a fit node, if the call waits at an unfit one behind a gateway; else null. It may be the call's own, after a new connection. */
     @Nullable
-    Node betterFor(Call<?> call, Node present, long nowNanos) {
-        if (!present.connection.hasLeft(call) && !present.seemsUnfit(nowNanos)) {
+    Node betterFor(Call<?> call, AttemptExchange waiting, long nowNanos) {
+        Node present = waiting.attempt.node();
+        if (!present.connection.hasLeft(waiting) && !present.seemsUnfit(nowNanos)) {
             return null;
         }
         for (Node gateway : open()) {
@@ -163,16 +148,9 @@ final class Gateways {
 
     /** A draining node keeps its connections until its last operation is complete, which can take seconds. */
     void refused(Node node, Failure failure) {
-        if (contains(node.connection) && RetryPolicy.reason(failure) == QuorateException.Reason.NODE_DRAINING) {
+        if (contains(node.connection) && failure.is("NODE_DRAINING")) {
             node.connection.reconnect();
         }
-    }
-
-    /** The shortest delay before the call's next attempt, which through a gateway may meet the node that has just refused it. */
-    long pauseNanos(Call<?> call, Failure failure) {
-        return failure.kind() == Failure.Kind.ANSWERED && addresses.contains(failure.address())
-                ? RetryPolicy.backoffNanos(call.answeredAttempts)
-                : 0;
     }
 
     /** Explains, for the call's error, why it could not use gateways that answer. */

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.IncrementRequest;
 import dev.quorate.proto.kv.v1.IncrementResponse;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import com.google.protobuf.MessageLite;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 
 /** Waits for a key's lane and keeps it until {@link Engine#release}: no other call of this client writes the key meanwhile. */
 final class LaneCall extends Call<WriteLanes.Lane> {
@@ -21,16 +22,6 @@ final class LaneCall extends Call<WriteLanes.Lane> {
     @Override
     public RequestKind kind() {
         return RequestKind.GET;
-    }
-
-    @Override
-    boolean isWrite() {
-        return false;
-    }
-
-    @Override
-    boolean allowsDuplicates() {
-        return true;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import dev.quorate.sdk.QuorateException.Reason;
+import dev.quorate.sdk.attempts.RetryPolicy;
 import dev.quorate.sdk.routing.BucketType;
 import java.time.Duration;
 import java.util.List;

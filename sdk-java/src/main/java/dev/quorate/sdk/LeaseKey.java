@@ -163,7 +163,7 @@ final class LeaseKey {
 
     private <A> CompletableFuture<A> submit(Call<A> call) {
         call.demand = TypeDemand.LEASE;
-        call.persistent = true;
+        call.attempts.persist();
         engine.submitAdmitted(call, listener);
         return call.result;
     }

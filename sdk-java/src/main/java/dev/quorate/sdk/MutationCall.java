@@ -33,17 +33,7 @@ abstract class MutationCall<A> extends Call<A> {
     }
 
     final dev.quorate.proto.kv.v1.WriteOptions.Builder optionsOfAttempt() {
-        return wireOptions.setAttempt(1 + possiblyAppliedAttempts());
-    }
-
-    @Override
-    final boolean isWrite() {
-        return true;
-    }
-
-    @Override
-    final boolean allowsDuplicates() {
-        return type().repeatsAnywhere();
+        return wireOptions.setAttempt(1 + attempts.othersInDoubt());
     }
 
     @Override

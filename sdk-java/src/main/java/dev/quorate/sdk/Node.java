@@ -1,5 +1,9 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.attempts.Attempts;
+import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.RetryPolicy;
+import dev.quorate.sdk.attempts.Target;
 import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.LinkedHashSet;
@@ -7,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /** One address that the client knows, and what it thinks of it. Confined to the client's loop. */
-final class Node {
+final class Node implements Target {
     final NodeConnection connection;
 
     /** From the topology; empty for a seed that no topology has named. */
@@ -24,11 +28,17 @@ final class Node {
     /** Writes that may have been applied here and wait to see at which boot the node comes back. */
     final Set<Call<?>> awaitingReturn = new LinkedHashSet<>(0);
 
+    private final ReconnectPace pace = new ReconnectPace();
+
+    /** 0 if it never was. */
+    private long overloadedAtNanos;
+
     Node(NodeConnection connection) {
         this.connection = connection;
     }
 
-    boolean isConnected() {
+    @Override
+    public boolean isConnected() {
         return connection.state() == NodeConnection.State.READY;
     }
 
@@ -42,12 +52,65 @@ final class Node {
     }
 
     boolean mayServe(Call<?> call) {
-        return !call.unreached.contains(this) && !isTooFarFor(call);
+        return !call.history().avoids(this) && !isTooFarFor(call);
     }
 
-    /** Neither answering nor likely to do so soon. */
-    boolean isInTrouble(long nowNanos) {
+    @Override
+    public boolean isInTrouble(long nowNanos) {
         return isLost() || connection.lag().isSilent(nowNanos);
+    }
+
+    @Override
+    public long lagNanos(long nowNanos) {
+        return connection.lag().check(nowNanos);
+    }
+
+    @Override
+    public long heardAtNanos() {
+        return connection.lastReceivedNanos();
+    }
+
+    @Override
+    public boolean isBackedUp() {
+        return connection.isBackedUp();
+    }
+
+    @Override
+    public boolean isOverloaded(long nowNanos) {
+        return overloadedAtNanos != 0 && nowNanos - overloadedAtNanos < Attempts.RECENT_NANOS;
+    }
+
+    @Override
+    public Failure failure(Failure.Kind kind, String text) {
+        return Failure.local(kind, idOrGreeted(), connection.address(), connection.boot(), text, null);
+    }
+
+    /** The node has answered a call with this error. */
+    void refused(Failure failure, long nowNanos) {
+        if (RetryPolicy.mayPass(failure.reason())) {
+            connection.cost().refused();
+        }
+        if (failure.is("OVERLOADED")) {
+            overloadedAtNanos = nowNanos;
+        }
+    }
+
+    /** Opens a new connection beside the present one, if the backoff allows that. */
+    void reconnect(long nowNanos) {
+        if (pace.allows(connection.node(), nowNanos) && connection.reconnect()) {
+            pace.reconnected(connection.node(), nowNanos);
+        }
+    }
+
+    /** If all owners of a key are silent, a NAT gateway has more likely forgotten their connections than they have all frozen. */
+    static void reconnectUnlessOneAnswers(List<Node> owners, long position, long nowNanos) {
+        boolean oneMayAnswer = false;
+        for (Node owner : owners) {
+            oneMayAnswer |= owner.connection.lag().mayAnswer(position, nowNanos);
+        }
+        if (!oneMayAnswer) {
+            owners.forEach(owner -> owner.reconnect(nowNanos));
+        }
     }
 
     /** Whether it lags or asks for no keys. Only a comparison with other nodes shows whether calls should leave it. */

@@ -42,17 +42,12 @@ final class NodeChoice {
      * member at the cost of a hop, or one of the {@link Gateways} while no member is connected. Null when the call has failed to reach them all.
      */
     @Nullable
-    Node next(Call<?> call) {
-        return nextExcept(call, null, call.engine.nanos());
-    }
-
-    @Nullable
     Node nextExcept(Call<?> call, @Nullable Node except, long nowNanos) {
         call.locate(ring);
         // Any other owner would forward a linearizable key to the first, so its connection is worth a short wait.
         Node best = first(call, Among.OWNERS, except, isLinearizable(call), nowNanos);
         if (best != null && best.isConnected() && call.triesAt(best) == 0 && !best.isInTrouble(nowNanos)) {
-            if (call.node == null && !isLinearizable(call)) {
+            if (call.history().attempts() == 0 && !isLinearizable(call)) {
                 lastOwner = best;
             }
             return best;
@@ -66,9 +61,6 @@ final class NodeChoice {
     /** An untried node that is fit, if the one at which the call waits is late or asks for no keys; else null. */
     @Nullable
     Node betterFor(Call<?> call, Node present, long nowNanos) {
-        if (gateways.contains(present.connection)) {
-            return gateways.betterFor(call, present, nowNanos);
-        }
         if (!present.seemsUnfit(nowNanos)) {
             return null;
         }
@@ -153,6 +145,20 @@ final class NodeChoice {
 
     private Node at(Call<?> call, Among among, int place) {
         return members[among == Among.MEMBERS || ring == null ? place : ring.owner(call.position(), place)];
+    }
+
+    /** The connected owners that the call may use, or such members if there are none. */
+    List<Node> candidates(Call<?> call) {
+        List<Node> connected = new ArrayList<>();
+        for (Among among : Among.values()) {
+            for (int place = 0, count = connected.isEmpty() ? count(call, among) : 0; place < count; place++) {
+                Node node = at(call, among, place);
+                if (node.isConnected() && !node.isTooFarFor(call)) {
+                    connected.add(node);
+                }
+            }
+        }
+        return connected;
     }
 
     /** Whether no member is left that the call could use and has not tried. */

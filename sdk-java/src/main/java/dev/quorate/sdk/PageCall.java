@@ -9,19 +9,9 @@ abstract class PageCall<R> extends Call<R> {
     PageCall(Engine engine, String bucket, MessageLite request, long startNanos, long deadlineNanos) {
         super(engine, bucket, new byte[0], false, startNanos, deadlineNanos);
         this.request = request;
-        persistent = true;
+        attempts.persist();
         // Twice the attempt timeout: a node works on a page for 200 ms or more, and may wait for a first change.
-        rounds = 1;
-    }
-
-    @Override
-    boolean isWrite() {
-        return false;
-    }
-
-    @Override
-    boolean allowsDuplicates() {
-        return true;
+        attempts.doublePatience();
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
 
 /** One page of a query. Its prefix takes the place of a key, so it goes to an owner of the group, and is retried and hedged like a get. */
@@ -18,16 +19,6 @@ final class QueryCall extends Call<QueryResponse> {
     @Override
     public RequestKind kind() {
         return RequestKind.QUERY;
-    }
-
-    @Override
-    boolean isWrite() {
-        return false;
-    }
-
-    @Override
-    boolean allowsDuplicates() {
-        return true;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.sdk.attempts.RetryPolicy;
 import dev.quorate.sdk.transport.ClientTime;
 import dev.quorate.sdk.transport.ClientTls;
 import dev.quorate.sdk.transport.Credentials;

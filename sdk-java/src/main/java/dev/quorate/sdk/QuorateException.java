@@ -2,6 +2,8 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.RetryPolicy;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +159,7 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         requireNonNull(reason, "reason");
         requireNonNull(message, "message");
         return new QuorateException(
-                reason, message, RetryPolicy.mayPass(reason), outcomeUnknown, List.of(), Map.of(), null);
+                reason, message, RetryPolicy.mayPass(reason.name()), outcomeUnknown, List.of(), Map.of(), null);
     }
 
     /** For another call with the same outcome, whose thread gives it a stack trace of its own. */
@@ -218,5 +220,14 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
     /** Numbers and names from the node, such as {@code required}, {@code alive}, {@code written} or {@code replicas}. */
     public Map<String, String> details() {
         return details;
+    }
+
+    static Reason reasonOf(Failure failure) {
+        for (Reason known : Reason.values()) {
+            if (known.name().equals(failure.publishedReason())) {
+                return known;
+            }
+        }
+        return Reason.UNKNOWN;
     }
 }

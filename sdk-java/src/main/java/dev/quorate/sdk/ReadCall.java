@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +36,6 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     }
 
     @Override
-    boolean isWrite() {
-        return false;
-    }
-
-    @Override
     boolean isLocalQuorum() {
         return localQuorum;
     }
@@ -48,11 +44,6 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     @Nullable
     String feature() {
         return request.hasTouch() ? "touch" : null;
-    }
-
-    @Override
-    boolean allowsDuplicates() {
-        return true;
     }
 
     @Override

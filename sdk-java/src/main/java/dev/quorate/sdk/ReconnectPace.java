@@ -3,7 +3,7 @@ package dev.quorate.sdk;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How often the client leaves an unfit node behind one gateway: once a second, and less often while new connections end at the same node. A forwarded port
+ * How often the client replaces its connection to one address: once a second, and less often while new connections end at the same node. A forwarded port
  * has no other node, and calls wait for each handshake.
  */
 final class ReconnectPace {

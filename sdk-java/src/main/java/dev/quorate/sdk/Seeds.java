@@ -1,8 +1,8 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.ClientLoop;
-import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import com.google.protobuf.MessageLite;
 import dev.quorate.sdk.QuorateException.Reason;
 import dev.quorate.sdk.routing.Ring;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import java.util.List;
 import java.util.Map;
 
@@ -44,16 +45,6 @@ final class SeparatorCall extends Call<Byte> {
     @Override
     public RequestKind kind() {
         return RequestKind.QUERY;
-    }
-
-    @Override
-    boolean isWrite() {
-        return false;
-    }
-
-    @Override
-    boolean allowsDuplicates() {
-        return true;
     }
 
     @Override

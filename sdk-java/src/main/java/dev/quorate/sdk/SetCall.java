@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.Collection;
 import java.util.List;
@@ -36,24 +37,34 @@ final class SetCall<T> extends MutationCall<Report> {
         this.items = items;
     }
 
-    /** A new call that adds these items with the same options, for a caller that holds the key's lane. */
-    SetCall<T> adding(Collection<ByteString> added, long deadlineNanos) {
+    /** A new call that does the same with these items, for a caller that holds the key's lane. */
+    SetCall<T> withItems(Collection<ByteString> others, long deadlineNanos) {
+        UpdateSetRequest.Builder change = UpdateSetRequest.newBuilder();
         return new SetCall<>(
-                this, UpdateSetRequest.newBuilder().addAllAdd(added).build(), deadlineNanos);
+                this, (onlyAdds() ? change.addAllAdd(others) : change.addAllRemove(others)).build(), deadlineNanos);
     }
 
-    List<ByteString> added() {
-        return items.getAddList();
+    /** Of a call that only adds or only removes. */
+    List<ByteString> items() {
+        return onlyAdds() ? items.getAddList() : items.getRemoveList();
     }
 
-    boolean onlyAdds() {
+    boolean combinesWith(SetCall<?> next) {
+        return (onlyAdds() ? next.onlyAdds() : onlyRemoves() && next.onlyRemoves()) && options.equals(next.options);
+    }
+
+    private boolean onlyAdds() {
         return items.getRemoveCount() == 0;
+    }
+
+    private boolean onlyRemoves() {
+        return items.getAddCount() == 0 && !onlyAdds();
     }
 
     @Override
     @Nullable
     WriteGroup<?> gather(WriteLanes.Lane waitingIn) {
-        return AddGroup.gather(this, waitingIn);
+        return SetGroup.gather(this, waitingIn);
     }
 
     private static <T> List<ByteString> encoded(ValueShape<T> shape, Collection<T> items) {

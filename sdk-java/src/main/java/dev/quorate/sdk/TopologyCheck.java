@@ -1,7 +1,7 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.routing.Ring;
-import dev.quorate.sdk.transport.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -62,8 +62,7 @@ final class TopologyCheck {
             if (failure == null) {
                 call.topologyRefreshed = true;
             } else {
-                call.addFailure(failure);
-                call.addUnreached(node);
+                call.addFailureAt(node, failure);
             }
             dispatch.accept(call);
         }

@@ -88,7 +88,7 @@ final class Update<T> {
                 ? leftNanos
                 : Math.min(leftNanos, reading.timeout().toNanos());
         ReadCall<T> read = new ReadCall<>(engine, shape, key, reading, nowNanos, nowNanos + readNanos);
-        read.persistent = true;
+        read.attempts.persist();
         read.demand = requireNonNullElse(shape.demand(), TypeDemand.UPDATE);
         if (atomic) {
             read.pauseNanos = ThreadLocalRandom.current()
@@ -136,11 +136,11 @@ final class Update<T> {
                 deadlineNanos);
         write.ofUpdate = !atomic;
         write.keepExpiryOf(seen);
-        write.persistent = true;
+        write.attempts.persist();
         write.lane = lane;
         WriteCall<T> before = lastWrite;
         if (before != null) {
-            write.goOnAfter(before);
+            write.attempts.continueFrom(before.attempts);
         }
         lastWrite = write;
         engine.submitAdmitted(write, listener);

@@ -10,7 +10,9 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.sdk.attempts.CallKind;
 import dev.quorate.sdk.routing.BucketType;
+import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.time.Instant;
 import java.util.List;
@@ -33,8 +35,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
 
     /** The put is to keep the key's expiry, and no read has shown that yet. */
     private boolean needsExpiry;
-
-    private boolean requestIdRenewed;
 
     /**
      * @param value null to delete
@@ -180,11 +180,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     }
 
     @Override
-    boolean isWrite() {
-        return true;
-    }
-
-    @Override
     boolean isLocalQuorum() {
         return options.consistency() == Consistency.LOCAL_QUORUM && options.w() == null;
     }
@@ -211,24 +206,18 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     }
 
     @Override
-    boolean allowsDuplicates() {
+    CallKind callKind() {
+        CallKind plain = super.callKind();
+        // A version never returns, so at most one attempt finds the one that the context names. An absence can return.
+        if (plain == CallKind.LINEARIZABLE && explicitContext != null && !requiresAbsence(0)) {
+            return demand == TypeDemand.LEASE ? CallKind.LEASE : CallKind.CONDITIONAL;
+        }
         // Two deletions of what an update has read leave what one leaves.
-        return options.allowDuplicates() || type().repeatsAnywhere() || (ofUpdate && encoded == null);
-    }
-
-    // A version never returns, so at most one attempt finds the one that the context names. An absence can return.
-    @Override
-    boolean mayBeHedged() {
-        return type() == BucketType.LINEARIZABLE && explicitContext != null && !requiresAbsence(0);
-    }
-
-    /** Whether the write may go on as a new request, which it may once, if no attempt is open and none was applied. */
-    boolean mayRenewRequestId() {
-        return hedged && uncertain == null && !requestIdRenewed;
+        boolean duplicable = options.allowDuplicates() || (ofUpdate && encoded == null);
+        return plain == CallKind.BOUND_TO_BOOT && duplicable ? CallKind.DUPLICABLE : plain;
     }
 
     void renewRequestId() {
-        requestIdRenewed = true;
         wireOptions.setRequestId(engine.newRequestId());
     }
 
@@ -249,7 +238,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         if (type() == BucketType.LINEARIZABLE) {
             return options.ifAbsent() || (explicitContext != null && explicitContext.isEmpty());
         }
-        return options.ifAbsent() && (possiblyApplied == 0 || !ofUpdate || !allowsDuplicates());
+        return options.ifAbsent() && (possiblyApplied == 0 || !ofUpdate || callKind() == CallKind.BOUND_TO_BOOT);
     }
 
     // The attempt number counts attempts that may have been applied: it warns the coordinator, and a refused
@@ -258,7 +247,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     // this one must not.
     @Override
     protected MessageLite request() {
-        int possiblyApplied = attemptsInDoubt();
+        int possiblyApplied = attempts.othersInDoubt();
         boolean ifAbsent = requiresAbsence(possiblyApplied);
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
         boolean seenNothing =

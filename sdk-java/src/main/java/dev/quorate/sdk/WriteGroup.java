@@ -86,7 +86,7 @@ abstract class WriteGroup<C extends Call<?>> {
             shared = null;
             for (C call : carried) {
                 call.group = null;
-                call.attemptsMade += request.attemptsMade;
+                call.sharedAttempts += request.history().attempts();
             }
             if (failure == null) {
                 succeeded.accept(answer);

@@ -62,6 +62,28 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** The simulation runs them without the SDK's libraries, and must run the same way twice. */
+    @Test
+    void attemptsNeedNoLibraryThreadOrClock() {
+        classes()
+                .that()
+                .resideInAPackage(SDK + ".attempts")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(SDK + ".attempts", SDK + ".routing", "java..", "org.jspecify..")
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .resideInAPackage(SDK + ".attempts")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(System.class, Thread.class)
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAPackage("java.time")
+                .check(CLASSES);
+    }
+
     @Test
     void packagesHaveNoCycles() {
         slices().matching("(dev.quorate.sdk..)").should().beFreeOfCycles().check(CLASSES);

@@ -27,7 +27,7 @@ final class ClientProbe {
         cluster = (Cluster) field(engine, "cluster");
     }
 
-    private static Object field(Object owner, String name) {
+    static Object field(Object owner, String name) {
         try {
             Field field = owner.getClass().getDeclaredField(name);
             field.setAccessible(true);
@@ -77,8 +77,12 @@ final class ClientProbe {
 
     /** Returns once the node has greeted, and the client has the pong of each ping on that stream. */
     void awaitPong(FakeNode from) {
+        awaitPong(from.address());
+    }
+
+    void awaitPong(String address) {
         awaitNode(
-                from.address(),
+                address,
                 node -> node.isConnected()
                         && !(Boolean) field(field(field(node.connection, "stream"), "lag"), "pingOpen"));
     }

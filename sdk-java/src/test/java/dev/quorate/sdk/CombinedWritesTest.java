@@ -280,6 +280,30 @@ class CombinedWritesTest implements Closeable {
     }
 
     @Test
+    void removalsShareARequestUpToTheNextAdd() {
+        behindAPut(() -> List.of(
+                        remove("a"),
+                        remove("b"),
+                        add("a"),
+                        remove("a"),
+                        remove("c"),
+                        bucket.updateSetAsync(KEY, List.of("d"), List.of("e"), WriteOptions.DEFAULT),
+                        remove("d")))
+                .forEach(CompletableFuture::join);
+
+        assertThat(sent()).containsExactly("first", "+", "+a", "+", "+d", "+");
+        assertThat(node.operations)
+                .extracting(operation -> ByteString.copyFrom(
+                                operation.getUpdateSet().getRemoveList())
+                        .toStringUtf8())
+                .containsExactly("", "ab", "", "ac", "e", "d");
+    }
+
+    private CompletableFuture<Report> remove(String item) {
+        return bucket.updateSetAsync(KEY, List.of(), List.of(item), WriteOptions.DEFAULT);
+    }
+
+    @Test
     void aSharedRequestHasABoundedNumberOfItems() {
         behindAPut(() -> IntStream.range(0, 300).mapToObj(i -> add("item " + i)).toList())
                 .forEach(CompletableFuture::join);

@@ -8,7 +8,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.rpc.Code;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
-import dev.quorate.sdk.transport.NodeLag;
+import dev.quorate.sdk.attempts.Attempts;
+import dev.quorate.sdk.attempts.RetryPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -99,7 +100,7 @@ class GatewaysTest {
             });
             Bucket<String> bucket = connect();
             CompletableFuture<?> waiting = bucket.putAsync("first", "v");
-            probe.awaitCalls(1, call -> call.stage == Call.Stage.NODE);
+            probe.awaitCalls(1, call -> call.attempts.state() == Attempts.State.OPEN);
 
             time.assertHappensAfter(Duration.ofMillis(4500), () -> !failed.isEmpty());
 
@@ -246,7 +247,8 @@ class GatewaysTest {
         await().until(() -> first.streamsOpened() == 2);
 
         time.advance(Duration.ofMillis(4999));
-        assertThat(probe.countCalls(call -> !call.wasSent())).isOne();
+        assertThat(probe.countCalls(call -> !call.driver.mainExchange().wasSent()))
+                .isOne();
         time.advance(Duration.ofMillis(1));
 
         assertThat(read.join().value()).isEqualTo("v");
@@ -304,7 +306,7 @@ class GatewaysTest {
 
         first.announceShare(0);
         probe.awaitShare(balancer.address(), 0);
-        time.advance(Duration.ofNanos(NodeLag.PING_AFTER_NANOS));
+        time.advance(Duration.ofNanos(Attempts.PING_AFTER_NANOS));
         await().until(() -> cluster.node("n2").streamsOpened() == 1);
         synced.complete(null);
 

@@ -260,6 +260,44 @@ class LateNodeTest implements Closeable {
         assertThat(fit.count("get")).isEqualTo(3 + 1);
     }
 
+    private List<CompletableFuture<Versioned<String>>> batchAtSickNode(boolean writes) {
+        cluster.type = BucketType.BUCKET_TYPE_LATEST;
+        builder.retryReserve(1).attemptTimeout(Duration.ofMillis(500));
+        return sentToSickNode(
+                20,
+                () -> IntStream.range(0, 20)
+                        .mapToObj(i -> writes ? bucket.putAsync("k" + i, "v") : bucket.getAsync("k" + i))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void aWholeBatchLeavesASilentOrLostNodeWithoutTheBudget(boolean writes, boolean lost) {
+        var batch = batchAtSickNode(writes);
+
+        if (lost) {
+            sick.kill();
+        } else {
+            time.assertHappensAfter(
+                    Duration.ofMillis(500).minus(UNTIL_LATE),
+                    () -> client.counters().retries() == 20);
+        }
+
+        batch.forEach(CompletableFuture::join);
+        assertThat(fit.received).hasSize(20);
+    }
+
+    @Test
+    void aBatchDoesNotMoveForFreeToAnOverloadedNode() {
+        fit.reaction = request -> FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED");
+        batchAtSickNode(false);
+        await().until(() -> !failedAttempts.isEmpty());
+
+        time.advance(Duration.ofMillis(900));
+
+        assertThat(client.counters().retries()).isOne();
+    }
+
     @Test
     void readsSurviveALostConnectionAfterHedgesHaveUsedUpTheBudget() {
         builder.retryReserve(3);

@@ -35,6 +35,7 @@ final class ManualTime implements ClientTime {
             new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::number));
     private final Collection<Long> limitsOfWaits = new ConcurrentLinkedQueue<>();
     private long timersSet;
+    private volatile Duration suspended = Duration.ZERO;
 
     /** Not 0, which the client takes for never. */
     private volatile long nowNanos = Duration.ofDays(1).toNanos();
@@ -84,6 +85,11 @@ final class ManualTime implements ClientTime {
     /** Moves the clock and runs no timer, as while a client's loop is blocked. */
     void stall(Duration duration) {
         moveTo(nowNanos + duration.toNanos());
+    }
+
+    /** Moves only the wall clock, as while the machine sleeps. */
+    synchronized void suspend(Duration duration) {
+        suspended = suspended.plus(duration);
     }
 
     /** Returns once a thread is blocked in a client, and will give up after exactly this time. */
@@ -185,7 +191,7 @@ final class ManualTime implements ClientTime {
 
     @Override
     public long wallMillis() {
-        return nowNanos / 1_000_000;
+        return nowNanos / 1_000_000 + suspended.toMillis();
     }
 
     @Override

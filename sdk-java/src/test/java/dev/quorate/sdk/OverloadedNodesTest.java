@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.sdk.attempts.Attempts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ class OverloadedNodesTest {
             for (int i = 0; i < PUTS; i++) {
                 puts.add(bucket.putAsync(Bucket.utf8("k" + i), new byte[9000], halfASecond));
             }
-            probe.awaitCalls(PUTS, call -> call.stage == Call.Stage.NODE);
+            probe.awaitCalls(PUTS, call -> call.attempts.state() == Attempts.State.OPEN);
             allQueued.complete(null);
             cluster.nodes.forEach(node -> probe.awaitNode(node.address(), at -> at.connection.isBackedUp()));
 

@@ -45,10 +45,12 @@ final class PauseSkipper {
     }
 
     private boolean waitsForATimer(Call<?> call) {
-        return switch (call.stage) {
+        return switch (call.attempts.state()) {
             case DELAY -> true;
-            case NODE -> call.hedge == null && isTriedAgainInVain(call.node);
-            case RECONNECT -> isTriedAgainInVain(call.pinnedNode);
+            case OPEN ->
+                ClientProbe.field(call.attempts, "hedge") == null
+                        && isTriedAgainInVain(call.driver.mainExchange().attempt.node());
+            case RECONNECT -> isTriedAgainInVain((Node) ClientProbe.field(call.driver, "awaited"));
             default -> false;
         };
     }

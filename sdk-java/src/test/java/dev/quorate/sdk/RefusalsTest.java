@@ -8,6 +8,8 @@ import com.google.rpc.Code;
 import com.google.rpc.RetryInfo;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
+import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.RetryPolicy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Map;
@@ -120,5 +122,12 @@ class RefusalsTest implements Closeable {
                         .outcomeUnknown())
                 .isTrue();
         assertThat(cluster.nodes).filteredOn(node -> node.count("put") > 0).hasSize(1);
+    }
+
+    @Test
+    void aReasonOfANewerServerIsUnknown() {
+        Failure newer = new Failure(
+                Failure.Kind.ANSWERED, new Failure.Target("n1", "h:1", 7), "SOMETHING_NEW", "text", Map.of(), 0, null);
+        assertThat(QuorateException.reasonOf(newer)).isEqualTo(QuorateException.Reason.UNKNOWN);
     }
 }

@@ -14,6 +14,7 @@ final class TcpBalancer implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private volatile List<Socket> forgotten = List.of();
     private volatile List<FakeNode> nodes;
 
     TcpBalancer(List<FakeNode> nodes) throws IOException {
@@ -33,6 +34,11 @@ final class TcpBalancer implements AutoCloseable {
         }
     }
 
+    /** The present connections stay open, and swallow all bytes. */
+    void forgetConnections() {
+        forgotten = List.copyOf(sockets);
+    }
+
     private Void acceptUntilClosed() throws IOException {
         for (int turn = 0; ; turn++) {
             Socket client = listener.accept();
@@ -45,7 +51,7 @@ final class TcpBalancer implements AutoCloseable {
         }
     }
 
-    private long forward(Socket client, FakeNode target) throws IOException {
+    private Void forward(Socket client, FakeNode target) throws IOException {
         try (client;
                 Socket node = new Socket("127.0.0.1", target.port())) {
             var unused = threads.submit(() -> copy(client, node));
@@ -53,10 +59,16 @@ final class TcpBalancer implements AutoCloseable {
         }
     }
 
-    private static long copy(Socket from, Socket to) throws IOException {
+    private Void copy(Socket from, Socket to) throws IOException {
         try (to) {
             to.setTcpNoDelay(true);
-            return from.getInputStream().transferTo(to.getOutputStream());
+            byte[] bytes = new byte[8192];
+            for (int count = 0; count >= 0; count = from.getInputStream().read(bytes)) {
+                if (!forgotten.contains(from) && !forgotten.contains(to)) {
+                    to.getOutputStream().write(bytes, 0, count);
+                }
+            }
+            return null;
         }
     }
 

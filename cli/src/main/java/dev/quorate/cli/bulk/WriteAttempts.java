@@ -5,7 +5,7 @@ import com.google.rpc.Status;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.WriteOptions;
-import dev.quorate.sdk.transport.AttemptWindows;
+import dev.quorate.sdk.attempts.AttemptWindows;
 import java.util.Map;
 import java.util.UUID;
 

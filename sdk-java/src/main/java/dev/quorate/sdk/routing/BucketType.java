@@ -12,11 +12,6 @@ public enum BucketType {
     /** A type of a later release. */
     UNKNOWN;
 
-    /** Whether a write that may have been applied can go to any node: it then does no harm twice, or the owners recognise it. */
-    public boolean repeatsAnywhere() {
-        return this == LATEST || this == SET || this == LINEARIZABLE;
-    }
-
     /** As {@code kvctl bucket create --type} takes it. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);

@@ -1,8 +1,11 @@
 package dev.quorate.sdk.transport;
 
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.sdk.attempts.Failure;
 import io.grpc.Channel;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,10 @@ final class Dispatcher {
     private final Outbox outbox = new Outbox();
     private final Outstanding outstanding = new Outstanding();
     private final NodeCost cost = new NodeCost(outbox, outstanding);
+
+    /** They wait for a sign of life from the node. The client's bound on calls bounds them. */
+    private final Set<Exchange> held = new LinkedHashSet<>();
+
     private boolean flushScheduled;
     private boolean backedUp;
 
@@ -34,7 +41,7 @@ final class Dispatcher {
     }
 
     int inFlight() {
-        return outbox.size() + outstanding.count();
+        return held.size() + outbox.size() + outstanding.count();
     }
 
     int unanswered() {
@@ -51,11 +58,30 @@ final class Dispatcher {
 
     /** The exchange waits for the next flush. */
     void add(Exchange exchange) {
+        stopHolding(exchange);
         exchange.clearMarks();
         outbox.add(exchange);
     }
 
+    void hold(Exchange exchange) {
+        held.add(exchange);
+    }
+
+    private void stopHolding(Exchange exchange) {
+        if (!held.isEmpty()) { // spares a busy client the hash of each exchange
+            held.remove(exchange);
+        }
+    }
+
+    /** Lets the held exchanges look at the connection again, the oldest first. */
+    void wakeHeld() {
+        for (Exchange exchange : List.copyOf(held)) {
+            exchange.heard(loop.nanos());
+        }
+    }
+
     void forget(Exchange exchange) {
+        stopHolding(exchange);
         Runnable cancel = exchange.cancel;
         if (exchange.line != null) {
             outbox.remove(exchange);
@@ -80,6 +106,7 @@ final class Dispatcher {
 
     /** Drops all exchanges without callbacks. */
     void clear() {
+        held.clear();
         outbox.takeAll();
         outstanding.clear();
     }

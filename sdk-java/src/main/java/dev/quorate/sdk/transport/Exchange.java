@@ -9,12 +9,12 @@ import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
+import dev.quorate.sdk.attempts.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of one operation at one node. Confined to the client's loop. A connection ends it by exactly one of the callbacks, unless
- * {@link NodeConnection#forget} comes first. The connection keeps its own marks in the object: at hundreds of thousands of operations per
- * second an envelope per attempt would show.
+ * {@link NodeConnection#forget} comes first. The connection keeps its own marks in the object, so that it needs no envelope or map.
  */
 public abstract class Exchange {
     /** The shape of {@link #request}. */
@@ -30,12 +30,7 @@ public abstract class Exchange {
 
         /** A page is always a call of its own: the pipeline has no such operation. */
         public boolean isPage() {
-            return this == QUERY || takesLong();
-        }
-
-        /** Whether a healthy node usually needs far longer for it than for a get. */
-        public boolean takesLong() {
-            return this == SCAN || this == CHANGES;
+            return this == QUERY || this == SCAN || this == CHANGES;
         }
     }
 
@@ -81,13 +76,15 @@ public abstract class Exchange {
 
     protected abstract void queried(NodeConnection from, QueryResponse response);
 
-    protected void incremented(NodeConnection from, IncrementResponse response) {
-        throw new IllegalStateException("a " + kind() + " was answered as an increment");
-    }
+    protected abstract void incremented(NodeConnection from, IncrementResponse response);
 
-    protected void setUpdated(NodeConnection from, UpdateSetResponse response) {
-        throw new IllegalStateException("a " + kind() + " was answered as a change of a set");
-    }
+    protected abstract void setUpdated(NodeConnection from, UpdateSetResponse response);
+
+    /** It is leaving, and its {@link #request} is asked for next. */
+    protected abstract void sent(long nowNanos);
+
+    /** It is {@link NodeConnection#hold held}, and a pong has come or the connection has changed. */
+    protected abstract void heard(long nowNanos);
 
     protected abstract void failed(NodeConnection from, Failure failure);
 
@@ -96,15 +93,11 @@ public abstract class Exchange {
         return sentAtNanos != 0;
     }
 
-    /** Only meaningful if it {@link #wasSent}. */
-    public final long sentAtNanos() {
-        return sentAtNanos;
-    }
-
     final void markSent(long nowNanos, long boot) {
         line = null;
         sentAtNanos = nowNanos;
         sentAtBoot = boot;
+        sent(nowNanos);
     }
 
     final void clearMarks() {

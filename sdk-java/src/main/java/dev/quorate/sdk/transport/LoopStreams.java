@@ -76,6 +76,11 @@ final class LoopStreams {
         return byLoop.length > 0 && ungreeted == 0 ? byLoop : new PipelineStream[] {first};
     }
 
+    /** The stream that would carry an operation for this position now. */
+    PipelineStream streamFor(long position, PipelineStream first) {
+        return byLoop.length > 0 && ungreeted == 0 ? byLoop[loopOf(position, byLoop.length)] : first;
+    }
+
     private void openAll(PipelineStream first, PipelineResponse.Greeting greeting, long nowNanos) {
         PipelineStream[] streams = new PipelineStream[greeting.getLoops()];
         Arrays.fill(streams, first);

@@ -2,6 +2,7 @@ package dev.quorate.sdk.transport;
 
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.routing.Ring;
 import io.grpc.CallOptions;
@@ -108,6 +109,9 @@ public final class NodeConnection {
     /** When a successor last led to another process. */
     private long movedAtNanos;
 
+    /** When a successor last took over. */
+    private long replacedAtNanos;
+
     public NodeConnection(
             ClientLoop loop, Executor nameLookups, ConnectionSettings settings, String address, Watcher watcher) {
         this.loop = loop;
@@ -115,6 +119,7 @@ public final class NodeConnection {
         this.address = address;
         this.watcher = watcher;
         movedAtNanos = loop.nanos();
+        replacedAtNanos = movedAtNanos;
         mayCarryToken = settings.credentials().protects(address);
         var names = new NodeNameResolver.Provider(address, settings, answeringAddress);
         channel = Channels.builder(loop, nameLookups, settings, names).build();
@@ -193,6 +198,24 @@ public final class NodeConnection {
     /** Whether the exchange was sent to a process that {@link #reconnect} has left since. */
     public boolean hasLeft(Exchange exchange) {
         return exchange.wasSent() && exchange.sentAtNanos - movedAtNanos < 0;
+    }
+
+    /** Whether a new stream has taken over since the exchange was sent. */
+    public boolean hasReplaced(Exchange exchange) {
+        return exchange.wasSent() && exchange.sentAtNanos - replacedAtNanos < 0;
+    }
+
+    /** The stream that carries the sent exchange, or that shares the connection of its unary call. */
+    @Nullable
+    PipelineStream streamBeside(Exchange exchange) {
+        if (exchange.stream != null) {
+            return exchange.stream;
+        }
+        return hasReplaced(exchange) ? predecessor : greetedStream();
+    }
+
+    long wallMillis() {
+        return loop.time().wallMillis();
     }
 
     /** Null unless READY. */
@@ -301,6 +324,11 @@ public final class NodeConnection {
      * @return false if an earlier move is not complete
      */
     public boolean reconnect() {
+        if (predecessor != null && !watcher.isGateway(this)) {
+            // It has not ended although the same process has greeted since, which knows the requests if it got them.
+            predecessor.cancel("the connection has stopped answering");
+        }
+
         if (!mayOpenSuccessor()) {
             return false;
         }
@@ -336,6 +364,7 @@ public final class NodeConnection {
         loopStreams.retire();
         old.finish();
         long nowNanos = loop.nanos();
+        replacedAtNanos = nowNanos;
         greeted.lag.greeted(message.getPings(), nowNanos);
         if (!sameProcess) {
             movedAtNanos = nowNanos;
@@ -368,6 +397,11 @@ public final class NodeConnection {
         } else {
             connect();
         }
+    }
+
+    /** Keeps the exchange unsent until {@link #send} or {@link #forget}, and tells it of each pong and each change of the connection. */
+    public void hold(Exchange exchange) {
+        dispatcher.hold(exchange);
     }
 
     /** The exchange's time is over: it gets no callback, and an answer that comes later is dropped. */
@@ -471,6 +505,7 @@ public final class NodeConnection {
         watcher.lost(this, failure);
         dispatcher.failSent(sent, failure, ended);
         dispatcher.failUnsent(unsent, failure);
+        dispatcher.wakeHeld();
     }
 
     /** A call of its own was answered at that time: the node is there. */
@@ -478,6 +513,7 @@ public final class NodeConnection {
         lastReceivedNanos = nowNanos;
         if (stream != null) {
             stream.lag.heard(nowNanos);
+            stream.lag.answered(nowNanos, wallMillis());
         }
     }
 
@@ -512,6 +548,9 @@ public final class NodeConnection {
         lastReceivedNanos = nowNanos;
         cost().loadReported(message.getLoad());
         watcher.epochReported(this, message.getEpoch());
+        if (message.getPong() || message.hasGreeting()) {
+            dispatcher.wakeHeld();
+        }
         dispatcher.answered(from, message.getOutcomesList(), nowNanos);
     }
 
@@ -534,11 +573,13 @@ public final class NodeConnection {
             successorEnded(from, notConnected(status, trailers));
         } else if (from == predecessor && status.isOk()) {
             predecessor = null;
-        } else if (from == predecessor && watcher.isGateway(this)) {
-            // The present stream may lead to another node, which this failure says nothing about.
+        } else if (from == predecessor) {
+            // The present stream may have another connection or node, which this failure says nothing about.
             predecessor = null;
             dispatcher.failSent(
-                    dispatcher.takeSentOn(from::equals), Failures.ofStream(status, trailers, "", address, 0), from);
+                    dispatcher.takeSentOn(from::equals),
+                    Failures.ofStream(status, trailers, watcher.isGateway(this) ? "" : node(), address, 0),
+                    from);
         } else if (state == State.CONNECTING && from.token != token()) {
             state = State.IDLE;
             connect();

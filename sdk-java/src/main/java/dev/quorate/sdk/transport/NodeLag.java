@@ -2,15 +2,13 @@ package dev.quorate.sdk.transport;
 
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lag of one node: the highest of its streams, since each event loop answers its own pings. While the client connects, it is the time that this has taken.
  * Confined to the client's loop.
  */
 public final class NodeLag {
-    /** A call that has waited so long, with nothing from its node for as long, causes a ping. */
-    public static final long PING_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
     private static final long GREETING_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final NodeConnection connection;
@@ -60,5 +58,36 @@ public final class NodeLag {
         } else if (first != null) {
             first.lag.callWaits(sinceNanos, false, nowNanos);
         }
+    }
+
+    /** Whether the stream for this position offers pings, and has not answered lately. A stream that is still to be opened must greet anyway. */
+    public boolean isQuiet(long position, long nowNanos) {
+        PipelineStream stream = streamFor(position);
+        return stream != null && stream.lag.isQuiet(nowNanos, connection.wallMillis());
+    }
+
+    /** One ping serves all that ask for it while it is open. */
+    public void ping(long position, long nowNanos) {
+        PipelineStream stream = streamFor(position);
+        if (stream != null) {
+            stream.lag.pingUnlessOpen(nowNanos);
+        }
+    }
+
+    /** See {@link StreamLag#mayAnswer}. */
+    public boolean mayAnswer(long position, long nowNanos) {
+        PipelineStream stream = streamFor(position);
+        return stream == null || stream.lag.mayAnswer(nowNanos);
+    }
+
+    /** For how long the exchange's connection has brought nothing, although it owes a message. */
+    public long silenceNanos(Exchange exchange, long nowNanos) {
+        PipelineStream stream = exchange.wasSent() ? connection.streamBeside(exchange) : streamFor(exchange.position());
+        return stream == null ? 0 : stream.lag.silenceNanos(nowNanos);
+    }
+
+    private @Nullable PipelineStream streamFor(long position) {
+        PipelineStream first = connection.greetedStream();
+        return first == null ? null : loopStreams.streamFor(position, first);
     }
 }

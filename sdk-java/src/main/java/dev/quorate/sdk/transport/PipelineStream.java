@@ -181,6 +181,9 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         lastMessageNanos = connection.nanos();
         sentSinceLastMessage = false;
         lag.heard(lastMessageNanos);
+        if (message.getOutcomesCount() > 0 || message.getPong() || message.hasGreeting()) {
+            lag.answered(lastMessageNanos, connection.wallMillis());
+        }
         time.told(message.getTimeMillis(), message.getLeadMillis(), lastMessageNanos);
         if (message.getPong()) {
             lag.ponged(lastMessageNanos);

@@ -1,5 +1,6 @@
 package dev.quorate.sdk.transport;
 
+import dev.quorate.sdk.attempts.Attempts;
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +29,8 @@ final class StreamLag {
     private boolean offersPings;
     private boolean ended;
     private long heardAtNanos;
+    private long answeredAtNanos;
+    private long answeredAtWallMillis;
 
     private boolean pingOpen;
     private long pingedAtNanos;
@@ -76,6 +79,42 @@ final class StreamLag {
         answerOwed = false;
     }
 
+    /** A greeting, a pong or an outcome has come. Other messages are no sign of life, since they may have lain in the socket while the client was frozen. */
+    void answered(long nowNanos, long wallMillis) {
+        answeredAtNanos = nowNanos;
+        answeredAtWallMillis = wallMillis;
+    }
+
+    /** The monotonic clock may stand still while a machine is suspended, so the wall clock counts too. */
+    boolean isQuiet(long nowNanos, long wallMillis) {
+        return offersPings
+                && (nowNanos - answeredAtNanos > Attempts.RECENT_NANOS
+                        || Math.abs(wallMillis - answeredAtWallMillis) > Attempts.RECENT_NANOS / 1_000_000);
+    }
+
+    /** For how long nothing has come, although a message is owed. */
+    long silenceNanos(long nowNanos) {
+        if (pingOpen) {
+            return Math.min(nowNanos - heardAtNanos, clock.nanos(nowNanos) - pingedAtAwakeNanos);
+        }
+        return isSilent(nowNanos) ? nowNanos - silentSinceNanos : 0;
+    }
+
+    /** False if nothing has come for long, and a pong is late. Sends the ping that finds that out. */
+    boolean mayAnswer(long nowNanos) {
+        if (!offersPings || nowNanos - heardAtNanos < Attempts.SILENT_NANOS) {
+            return true;
+        }
+        pingUnlessOpen(nowNanos);
+        return lagOfPing(nowNanos) <= OwnerOrder.HARMLESS_LAG_NANOS;
+    }
+
+    void pingUnlessOpen(long nowNanos) {
+        if (offersPings && !pingOpen && !ended) {
+            ping(nowNanos);
+        }
+    }
+
     void ponged(long nowNanos) {
         if (pingOpen) {
             pingOpen = false;
@@ -88,7 +127,7 @@ final class StreamLag {
     /** @param onStream whether the node will answer the call on this stream, even if the client gives it up */
     void callWaits(long sinceNanos, boolean onStream, long nowNanos) {
         long quietSinceNanos = heardAtNanos - sinceNanos > 0 ? heardAtNanos : sinceNanos;
-        if (!greeted || nowNanos - quietSinceNanos < NodeLag.PING_AFTER_NANOS) {
+        if (!greeted || nowNanos - quietSinceNanos < Attempts.PING_AFTER_NANOS) {
             return;
         }
         if (offersPings) {

@@ -3,6 +3,7 @@ package dev.quorate.sdk.transport;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.NodeConnection.TopologyReceiver;
 import io.grpc.CallOptions;

@@ -2,6 +2,7 @@ package dev.quorate.sdk.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.sdk.attempts.Failure;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.nio.channels.ClosedChannelException;

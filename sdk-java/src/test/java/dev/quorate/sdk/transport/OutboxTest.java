@@ -7,9 +7,12 @@ import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
+import dev.quorate.sdk.attempts.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,18 @@ class OutboxTest {
 
             @Override
             protected void changed(NodeConnection from, ChangesResponse response) {}
+
+            @Override
+            protected void sent(long nowNanos) {}
+
+            @Override
+            protected void heard(long nowNanos) {}
+
+            @Override
+            protected void incremented(NodeConnection from, IncrementResponse response) {}
+
+            @Override
+            protected void setUpdated(NodeConnection from, UpdateSetResponse response) {}
 
             @Override
             protected void failed(NodeConnection from, Failure failure) {}

@@ -1,11 +1,10 @@
-package dev.quorate.sdk;
+package dev.quorate.sdk.attempts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sdk.QuorateException.Reason;
-import dev.quorate.sdk.RetryPolicy.Next;
-import dev.quorate.sdk.RetryPolicy.Situation;
-import dev.quorate.sdk.transport.Failure;
+import dev.quorate.sdk.attempts.RetryPolicy.Next;
+import dev.quorate.sdk.attempts.RetryPolicy.Situation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,14 +100,14 @@ class RetryPolicyTest {
         assertThat(published).hasSizeGreaterThan(20);
         for (Reason reason : Reason.values()) {
             boolean written = RetryPolicy.possiblyApplied(answered(reason));
-            String retry = RetryPolicy.mayPass(reason) ? "yes" : "no";
+            String retry = RetryPolicy.mayPass(reason.name()) ? "yes" : "no";
             if (published.containsKey(reason.name())) {
                 String marks = "Written: %s. Retry: %s.".formatted(written ? "maybe" : "no", retry);
                 assertThat(published).containsEntry(reason.name(), marks);
                 assertThat(own).containsEntry(reason.name(), marks);
                 assertThat(guide)
                         .containsPattern("`" + reason + "` ?\\|.*\\| ?" + (written ? "\\*\\*Maybe\\*\\*" : "No")
-                                + " ?\\|" + (RetryPolicy.mayPass(reason) ? "Yes" : "No") + "\\|");
+                                + " ?\\|" + (RetryPolicy.mayPass(reason.name()) ? "Yes" : "No") + "\\|");
             } else {
                 assertThat(own.get(reason.name())).as("%s", reason).endsWith("Retry: " + retry + ".");
             }
@@ -129,7 +128,7 @@ class RetryPolicyTest {
     @Test
     void aReasonOfANewerServerIsUnknownAndNotRetried() {
         Failure newer = failure(Failure.Kind.ANSWERED, "SOMETHING_NEW", 0);
-        assertThat(RetryPolicy.reason(newer)).isEqualTo(Reason.UNKNOWN);
+        assertThat(RetryPolicy.possiblyApplied(newer)).isTrue();
         assertThat(decide(false, true, false, newer).next()).isEqualTo(Next.FAIL);
     }
 

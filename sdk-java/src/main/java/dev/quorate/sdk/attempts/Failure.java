@@ -1,4 +1,4 @@
-package dev.quorate.sdk.transport;
+package dev.quorate.sdk.attempts;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,5 +52,21 @@ public record Failure(
 
     public String address() {
         return target.address();
+    }
+
+    /** The name of the reason that the caller gets. That of a later release may be unknown to this one. */
+    public String publishedReason() {
+        return switch (kind) {
+            case NOT_CONNECTED -> reason.isEmpty() ? "CONNECT_FAILED" : reason;
+            case WRONG_CLUSTER -> "CLUSTER_MISMATCH";
+            case LOST -> "CONNECTION_LOST";
+            case SILENT -> "DEADLINE";
+            case ANSWERED -> reason;
+        };
+    }
+
+    /** Whether a node has answered with this reason. */
+    public boolean is(String answer) {
+        return kind == Kind.ANSWERED && reason.equals(answer);
     }
 }

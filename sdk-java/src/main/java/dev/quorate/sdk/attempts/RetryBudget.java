@@ -1,24 +1,22 @@
-package dev.quorate.sdk;
-
-import dev.quorate.sdk.transport.Failure;
+package dev.quorate.sdk.attempts;
 
 /**
- * Lets retries and hedges be a tenth of the requests, with a small reserve for the moment a node dies with many requests on it. Without it, clients
+ * Lets retries and hedges be a tenth of the requests, with a small reserve. Without it, clients
  * multiply the load of a cluster exactly when it has too much. Confined to the client's loop.
  */
-final class RetryBudget {
+public final class RetryBudget {
     private static final double PER_REQUEST = 0.1;
 
     private final double capacity;
     private double tokens;
     private long refused;
 
-    RetryBudget(int reserve) {
+    public RetryBudget(int reserve) {
         capacity = reserve;
         tokens = reserve;
     }
 
-    void requestStarted() {
+    public void requestStarted() {
         tokens = Math.min(capacity, tokens + PER_REQUEST);
     }
 
@@ -37,7 +35,7 @@ final class RetryBudget {
     }
 
     /** Retries that were not made for lack of budget. */
-    long refused() {
+    public long refused() {
         return refused;
     }
 

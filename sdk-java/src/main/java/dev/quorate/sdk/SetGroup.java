@@ -6,33 +6,30 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Adds to one set with equal options, whose items travel in one request. A removal ends the group, since an add wins over a removal in the same request. */
-final class AddGroup extends WriteGroup<SetCall<?>> {
+/** Adds to one set, or removals from it, with equal options, whose items travel in one request. The two never mix, since an add wins over a removal in the same request. */
+final class SetGroup extends WriteGroup<SetCall<?>> {
     // Well below what a set holds, so that a request is rarely refused only because it is shared.
     private static final int MAX_ITEMS = 256;
     private static final int MAX_BYTES = 64 << 10;
 
     private boolean oneByOne;
 
-    private AddGroup(SetCall<?> first, WriteLanes.Lane lane) {
+    private SetGroup(SetCall<?> first, WriteLanes.Lane lane) {
         super(first, lane);
     }
 
     /** Null if the change goes alone. */
-    static @Nullable AddGroup gather(SetCall<?> first, WriteLanes.Lane lane) {
-        AddGroup group = null;
-        int items = first.added().size();
+    static @Nullable SetGroup gather(SetCall<?> first, WriteLanes.Lane lane) {
+        SetGroup group = null;
+        int items = first.items().size();
         int bytes = first.itemBytes();
-        while (first.onlyAdds()
-                && lane.nextCall() instanceof SetCall<?> next
-                && next.onlyAdds()
-                && next.options.equals(first.options)) {
-            items += next.added().size();
+        while (lane.nextCall() instanceof SetCall<?> next && first.combinesWith(next)) {
+            items += next.items().size();
             bytes += next.itemBytes();
             if (items > MAX_ITEMS || bytes > MAX_BYTES) {
                 break;
             }
-            group = group == null ? new AddGroup(first, lane) : group;
+            group = group == null ? new SetGroup(first, lane) : group;
             group.take(next);
         }
         return group;
@@ -44,14 +41,14 @@ final class AddGroup extends WriteGroup<SetCall<?>> {
         List<SetCall<?>> carried = oneByOne ? List.of(first) : List.copyOf(calls);
         Set<ByteString> items = new LinkedHashSet<>();
         long deadlineNanos = first.deadlineNanos;
-        for (SetCall<?> add : carried) {
-            items.addAll(add.added());
-            deadlineNanos = add.deadlineNanos - deadlineNanos > 0 ? add.deadlineNanos : deadlineNanos;
+        for (SetCall<?> change : carried) {
+            items.addAll(change.items());
+            deadlineNanos = change.deadlineNanos - deadlineNanos > 0 ? change.deadlineNanos : deadlineNanos;
         }
         share(
-                first.adding(items, deadlineNanos),
+                first.withItems(items, deadlineNanos),
                 carried,
-                report -> carried.forEach(add -> engine.succeed(add, report)));
+                report -> carried.forEach(change -> engine.succeed(change, report)));
     }
 
     /** A lasting refusal may be about one item, or about the sum, as when the set is nearly full. A temporary one has had its retries, and holds for all. */
@@ -64,7 +61,7 @@ final class AddGroup extends WriteGroup<SetCall<?>> {
         }
     }
 
-    /** The items of an expired add stay in the request, because all attempts of one request id must have the same content. */
+    /** The items of an expired change stay in the request, because all attempts of one request id must have the same content. */
     @Override
     boolean mayStillApply(long nowNanos) {
         return hasTimeLeft(nowNanos);
