@@ -30,6 +30,7 @@ public final class ClusterConnection implements AutoCloseable {
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final Channels channels;
+    private final LastAnswers lastAnswers;
     /** Endpoints whose node has confirmed that it is the expected one. */
     private final Set<Endpoint> identified = new HashSet<>();
 
@@ -52,11 +53,16 @@ public final class ClusterConnection implements AutoCloseable {
     }
 
     ClusterConnection(List<Endpoint> endpoints, Duration timeout, Channels.Names names) {
-        this(endpoints, timeout, names, NO_CLIENT_ADDRESS);
+        this(endpoints, timeout, names, NO_CLIENT_ADDRESS, new LastAnswers());
     }
 
-    private ClusterConnection(
-            List<Endpoint> endpoints, Duration timeout, Channels.Names names, String whenUnreachable) {
+    ClusterConnection(
+            List<Endpoint> endpoints,
+            Duration timeout,
+            Channels.Names names,
+            String whenUnreachable,
+            LastAnswers lastAnswers) {
+        this.lastAnswers = lastAnswers;
         this.whenUnreachable = whenUnreachable;
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
@@ -67,7 +73,8 @@ public final class ClusterConnection implements AutoCloseable {
 
     /** For the admin addresses that a running cluster has named. */
     static ClusterConnection toAdminAddresses(List<Endpoint> endpoints, Duration timeout) {
-        return new ClusterConnection(endpoints, timeout, InetAddress::getAllByName, NO_ADMIN_ADDRESS);
+        return new ClusterConnection(
+                endpoints, timeout, InetAddress::getAllByName, NO_ADMIN_ADDRESS, new LastAnswers());
     }
 
     /** @throws CommandFailure if no node answered with success; it names every endpoint with its error */
@@ -102,6 +109,11 @@ public final class ClusterConnection implements AutoCloseable {
     }
 
     private <T> T call(List<Endpoint> asked, Effect effect, Call<T> call) {
+        if (effect == Effect.WRITES) {
+            // A quiet node may have frozen, or its connection may be forgotten. A new handshake shows that while
+            // the write is still unsent, and can go to the next node (limping.md K11).
+            asked.stream().filter(lastAnswers::takeIfStale).forEach(channels::forget);
+        }
         Connecting connecting = new Connecting(channels, asked, timeout);
         List<RpcFailure> failures = new ArrayList<>();
         boolean answered = false;
@@ -137,9 +149,14 @@ public final class ClusterConnection implements AutoCloseable {
             identified.add(endpoint);
         }
         try {
-            return call.on(new Stubs(route.channel(), connecting.deadline()));
+            T answer = call.on(new Stubs(route.channel(), connecting.deadline()));
+            lastAnswers.answered(endpoint);
+            return answer;
         } catch (StatusRuntimeException e) {
             RpcFailure failure = RpcFailure.of(endpoint, e, timeout, connected, effect);
+            if (failure.answered()) {
+                lastAnswers.answered(endpoint);
+            }
             if (failure.ofAnotherCluster() && expected != null && expected.data() != null) {
                 throw RpcFailure.anotherCluster(
                         endpoint, identify(endpoint, connecting.remaining()).cluster());

@@ -36,6 +36,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,31 @@ class ClusterConnectionTest {
             assertThat(catchThrowableOfType(CommandFailure.class, () -> put(cluster))
                             .text())
                     .contains("without encryption");
+        }
+    }
+
+    @Test
+    void aWriteGetsANewConnectionAfterASecondOfSilenceOnEitherClock() {
+        AtomicLong nanos = new AtomicLong();
+        AtomicLong wallMillis = new AtomicLong();
+        try (NamedNode node = new NamedNode("shop");
+                ClusterConnection cluster = new ClusterConnection(
+                        List.of(node.endpoint()),
+                        Patience.LIMIT,
+                        InetAddress::getAllByName,
+                        "",
+                        new LastAnswers(nanos::get, wallMillis::get))) {
+            put(cluster);
+            wallMillis.addAndGet(1_000);
+            put(cluster);
+            assertThat(node.connections).hasValue(1);
+
+            wallMillis.addAndGet(1_001);
+            put(cluster);
+            nanos.addAndGet(1_000_000_001);
+            put(cluster);
+            assertThat(node.connections).hasValue(3);
+            assertThat(node.puts).hasValue(4);
         }
     }
 

@@ -10,11 +10,13 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -25,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node that belongs to a cluster and takes no calls for another one, as nodes do. */
 final class NamedNode implements AutoCloseable {
+    final AtomicInteger connections = new AtomicInteger();
     final AtomicInteger puts = new AtomicInteger();
     /** How often it was asked which cluster it belongs to. */
     final AtomicInteger questions = new AtomicInteger();
@@ -40,6 +43,13 @@ final class NamedNode implements AutoCloseable {
             server = FakeServers.onAnyPort()
                     .addService(new NamedKeys())
                     .addService(new Ring())
+                    .addTransportFilter(new ServerTransportFilter() {
+                        @Override
+                        public Attributes transportReady(Attributes attributes) {
+                            connections.incrementAndGet();
+                            return attributes;
+                        }
+                    })
                     .intercept(new Check())
                     .build()
                     .start();
