@@ -13,6 +13,12 @@
 
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
+    <!-- For its package attempts, which needs only the JDK. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-sdk</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>

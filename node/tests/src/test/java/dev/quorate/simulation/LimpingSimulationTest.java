@@ -38,6 +38,8 @@ class LimpingSimulationTest {
                     "sim_cut_off_writes_refused_total",
                     "sim_lease_renewals_total",
                     "sim_limps_named_total",
+                    "sim_routed_burst_calls_judged_total",
+                    "sim_routed_calls_held_total",
                     "sim_routed_calls_timed_total",
                     "sim_routed_reads_hedged_total",
                     "sim_routed_refusals_moved_total",

@@ -22,9 +22,13 @@ record EditFile(Path source, List<String> imports, List<String> members, List<Ed
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../simulation/src/main/java"));
 
+    /** May list further folders of sources, one a line. */
+    private static final Path MORE_SOURCES = Path.of(FOLDER, "sources");
+
     static List<EditFile> ofThisModule() {
-        List<Path> sources = SOURCES.stream()
-                .map(folder -> folder.toAbsolutePath().normalize())
+        String more = Files.exists(MORE_SOURCES) ? read(MORE_SOURCES) : "";
+        Stream<Path> folders = Stream.concat(SOURCES.stream(), more.lines().map(Path::of));
+        List<Path> sources = folders.map(folder -> folder.toAbsolutePath().normalize())
                 .distinct()
                 .filter(Files::isDirectory)
                 .flatMap(folder -> filesIn(folder).stream())

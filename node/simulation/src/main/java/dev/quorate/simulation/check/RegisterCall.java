@@ -127,12 +127,12 @@ public final class RegisterCall {
     /** The request as it is now, although it may reach a node after later attempts. */
     public Function<Router, CompletionStage<Result<ClientAnswer>>> nextAttempt(
             String bucket, String key, Duration timeout) {
-        return attempt(attempt, bucket, key, timeout);
+        return attempt(attempt, false, bucket, key, timeout);
     }
 
     /** For a client that numbers its attempts itself, and reports only the outcome of them all. */
     public Function<Router, CompletionStage<Result<ClientAnswer>>> attempt(
-            int number, String bucket, String key, Duration timeout) {
+            int number, boolean renewedId, String bucket, String key, Duration timeout) {
         OptionalInt none = OptionalInt.empty();
         if (verb == Verb.GET) {
             return router -> router.get(
@@ -148,7 +148,7 @@ public final class RegisterCall {
                 none,
                 false,
                 expectedVersion == 0 && context.isEmpty(),
-                Decimal.text(bit),
+                Decimal.text(renewedId ? -bit : bit),
                 number,
                 null,
                 false,

@@ -102,15 +102,15 @@ final class ClientChannel {
         });
     }
 
-    /** The loop of the client's connection answers a ping at once. {@code ended} also runs if the ping is lost. */
-    void ping(SimCluster cluster, int node, long timeoutNanos, Runnable ended) {
+    /** The loop of the client's connection answers a ping at once. {@code ended} learns whether the pong has come. */
+    void ping(SimCluster cluster, int node, long timeoutNanos, Consumer<Boolean> ended) {
         call(
                 cluster,
                 node,
                 timeoutNanos,
                 process -> CompletableFuture.completedStage(PONG),
                 false,
-                reply -> ended.run());
+                reply -> ended.accept(reply instanceof Reply.Answered));
     }
 
     /** The shard at which the client's connection ends; null if no message can come from there now. */

@@ -9,6 +9,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.sdk.attempts.CallKind;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.workload.ExpectedItems.Change;
 import dev.quorate.simulation.world.SimRandom;
@@ -70,8 +71,9 @@ final class MergingSession {
         client.call(
                 key,
                 kind,
-                (router, attempt, window, timeout) ->
-                        router.write(message(number, change, seen, attempt).within(window), timeout),
+                (router, envelope) -> router.write(
+                        message(number, change, seen, envelope.attempt()).within(envelope.window()),
+                        envelope.timeout()),
                 call -> {
                     busy = false;
                     ClientAnswer answer = call.answer();
@@ -118,7 +120,7 @@ final class MergingSession {
         busy = true;
         OptionalInt none = OptionalInt.empty();
         ClientGet get = new ClientGet(bucket.name(), key.bytes(), Consistency.DEFAULT, none, none, null, null);
-        client.call(key, CallKind.READ, (router, attempt, window, timeout) -> router.get(get, timeout), call -> {
+        client.call(key, CallKind.READ, (router, envelope) -> router.get(get, envelope.timeout()), call -> {
             busy = false;
             ClientAnswer answer = call.answer();
             if (answer != null && !answer.partial()) {

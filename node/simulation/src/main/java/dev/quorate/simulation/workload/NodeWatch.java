@@ -3,22 +3,32 @@ package dev.quorate.simulation.workload;
 import dev.quorate.core.Shard;
 import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.sdk.attempts.Attempts;
+import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.Target;
 import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a client knows about one node: the share that the node has announced, and its lag, which pings measure (limping.md K3). */
-final class NodeWatch {
+final class NodeWatch implements Target {
     private static final long MILLI = 1_000_000;
-    private static final long PING_AFTER_NANOS = 10 * MILLI;
+
     private static final long PING_INTERVAL_NANOS = 100 * MILLI;
 
     /** After so long, a client gives the connection up and pings on a new one. */
     private static final long KEEPALIVE_NANOS = 5_000 * MILLI;
 
+    final int number;
+
     private final SimWorld world;
     private final SimCluster cluster;
     private final ClientChannel channel;
-    private final int node;
+    private final List<Runnable> held = new ArrayList<>();
+    private long overloadedUntilNanos;
     private int share = OwnerOrder.FULL_SHARE;
     private long heardAtNanos;
     private long pingedAtNanos;
@@ -28,31 +38,46 @@ final class NodeWatch {
     private long originMillis;
     private long hybridMillis;
 
-    NodeWatch(SimWorld world, SimCluster cluster, ClientChannel channel, int node) {
+    NodeWatch(SimWorld world, SimCluster cluster, ClientChannel channel, int number) {
         this.world = world;
         this.cluster = cluster;
         this.channel = channel;
-        this.node = node;
+        this.number = number;
         ping();
     }
 
     /** Call every few milliseconds. It stands for the message by which a node pushes a new share. */
     void receiveShare() {
-        Shard shard = channel.shardAt(cluster, node);
+        Shard shard = channel.shardAt(cluster, number);
         if (shard != null) {
             share = shard.monitor().share();
         }
     }
 
-    void heard() {
+    /** @param failure null for a success */
+    void answered(@Nullable Failure failure) {
+        if (failure != null && failure.is("OVERLOADED")) {
+            overloadedUntilNanos = world.now() + Attempts.RECENT_NANOS;
+        }
+        heard();
+    }
+
+    void whenHeard(Runnable task) {
+        held.add(task);
+    }
+
+    private void heard() {
         heardAtNanos = world.now();
-        Shard shard = channel.shardAt(cluster, node);
+        Shard shard = channel.shardAt(cluster, number);
         if (shard != null) {
             LocalReplica replica = shard.replica();
             long timeMillis = replica.node().clock().wallMillis();
             originMillis = timeMillis - world.now() / MILLI;
             hybridMillis = timeMillis + replica.hybridClock().leadMillis(timeMillis);
         }
+        List<Runnable> woken = List.copyOf(held);
+        held.clear();
+        woken.forEach(Runnable::run);
     }
 
     /** The time that the node would give a write now, as far as its last message tells. */
@@ -62,19 +87,70 @@ final class NodeWatch {
 
     /** A call waits for this node since then. */
     void awaitedSince(long sentNanos) {
-        if (world.now() - Math.max(sentNanos, heardAtNanos) >= PING_AFTER_NANOS) {
+        if (world.now() - Math.max(sentNanos, heardAtNanos) >= Attempts.PING_AFTER_NANOS) {
             pingIfDue();
         }
     }
 
     /** Looking at a lagging node pings it, so that it can recover without getting calls. */
-    OwnerOrder.Owner standing(int tries) {
+    @Override
+    public long lagNanos(long nowNanos) {
         long lagNanos =
                 Math.max(0, Math.max(lastPingNanos, pinging ? world.now() - pingedAtNanos : 0) - lowestPingNanos);
         if (lagNanos > OwnerOrder.FLOOR_NANOS) {
             pingIfDue();
         }
-        return new OwnerOrder.Owner(lagNanos, share, tries, false);
+        return lagNanos;
+    }
+
+    OwnerOrder.Owner standing(int tries) {
+        return new OwnerOrder.Owner(lagNanos(world.now()), share, tries, false);
+    }
+
+    long silenceNanos() {
+        return pinging ? world.now() - Math.max(pingedAtNanos, heardAtNanos) : 0;
+    }
+
+    /** Its boot is 0 if the node has no process. */
+    Failure.Target process() {
+        SimProcess process = cluster.process(number);
+        return new Failure.Target("n" + number, "", process == null ? 0 : process.greetedBoot());
+    }
+
+    @Override
+    public boolean isConnected() {
+        return cluster.process(number) != null;
+    }
+
+    @Override
+    public boolean isInTrouble(long nowNanos) {
+        return !isConnected() || lagNanos(nowNanos) >= Attempts.SILENT_NANOS;
+    }
+
+    @Override
+    public long heardAtNanos() {
+        return heardAtNanos;
+    }
+
+    @Override
+    public boolean isBackedUp() {
+        return false;
+    }
+
+    @Override
+    public boolean isOverloaded(long nowNanos) {
+        return nowNanos < overloadedUntilNanos;
+    }
+
+    @Override
+    public Failure failure(Failure.Kind kind, String text) {
+        return Failure.local(kind, process().node(), "", process().boot(), text, null);
+    }
+
+    void pingUnlessOpen() {
+        if (!pinging) {
+            ping();
+        }
     }
 
     private void pingIfDue() {
@@ -86,11 +162,13 @@ final class NodeWatch {
     private void ping() {
         pinging = true;
         pingedAtNanos = world.now();
-        channel.ping(cluster, node, KEEPALIVE_NANOS, () -> {
+        channel.ping(cluster, number, KEEPALIVE_NANOS, ponged -> {
             pinging = false;
             lastPingNanos = world.now() - pingedAtNanos;
             lowestPingNanos = Math.min(lowestPingNanos, lastPingNanos);
-            heard();
+            if (ponged) {
+                heard();
+            }
         });
     }
 }

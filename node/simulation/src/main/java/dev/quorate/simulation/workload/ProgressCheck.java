@@ -1,5 +1,6 @@
 package dev.quorate.simulation.workload;
 
+import dev.quorate.sdk.attempts.CallKind;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.world.Fault;
@@ -55,6 +56,26 @@ final class ProgressCheck {
         }
     }
 
+    /**
+     * For the calls of a {@link BurstClient}. A node that froze during the silence costs none of them. Leaving a node that still answers pings needs the budget,
+     * so other faults count once the nodes have noticed them.
+     */
+    void requireBurstsServed(Findings findings, ApiCalls counts) {
+        for (RoutedCall call : calls) {
+            if (hasFitMajority(faults, call.owners)
+                    && faults.stream().allMatch(fault -> isSettled(fault, call) || hasFrozenBefore(fault, call))) {
+                counts.met("routed_burst_calls_judged");
+                if (!call.isServed()) {
+                    report(findings, call, "of a burst was not served");
+                }
+            }
+        }
+    }
+
+    private boolean hasFrozenBefore(Fault fault, RoutedCall call) {
+        return fault.kind() == Fault.Kind.PAUSE && originNanos + fault.atNanos() < call.startNanos;
+    }
+
     static boolean hasFitMajority(List<Fault> faults, List<Integer> owners) {
         long sick = owners.stream()
                 .filter(owner -> faults.stream().anyMatch(fault -> fault.machine() == owner))
@@ -83,7 +104,8 @@ final class ProgressCheck {
     }
 
     private static boolean mayEndUnknown(RoutedCall call) {
-        return call.outcome() == null && (call.kind == CallKind.LINEARIZABLE || call.kind == CallKind.BOUND_TO_BOOT);
+        return call.outcome() == null
+                && (call.kind() == CallKind.LINEARIZABLE || call.kind() == CallKind.BOUND_TO_BOOT);
     }
 
     private boolean catches(Fault fault, RoutedCall call) {
@@ -102,9 +124,9 @@ final class ProgressCheck {
 
     private long noticedAtNanos(int machine, long beginNanos) {
         return calls.stream()
-                .flatMap(call -> call.attempts.stream())
-                .filter(attempt -> attempt.node == machine && attempt.sentNanos >= beginNanos)
-                .mapToLong(attempt -> attempt.sentNanos + NOTICED_WITHIN_NANOS)
+                .flatMap(call -> call.sent.stream())
+                .filter(attempt -> attempt.node() == machine && attempt.atNanos() >= beginNanos)
+                .mapToLong(attempt -> attempt.atNanos() + NOTICED_WITHIN_NANOS)
                 .reduce(beginNanos + NOTICED_ANYWAY_NANOS, Math::min);
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.sdk.attempts.CallKind;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Verb;
@@ -61,10 +62,8 @@ final class RegisterSession {
     /** Puts a value if the key is still as in that answer. */
     void replace(ClientAnswer seen, @Nullable Duration life, Consumer<@Nullable ClientAnswer> then) {
         RegisterCall put = begin(Verb.PUT).after(seen);
-        send(
-                life == null ? put : put.living(life),
-                seen.version() == 0 ? CallKind.LINEARIZABLE : CallKind.CONDITIONAL,
-                then);
+        CallKind conditional = life == null ? CallKind.CONDITIONAL : CallKind.LEASE;
+        send(life == null ? put : put.living(life), seen.version() == 0 ? CallKind.LINEARIZABLE : conditional, then);
     }
 
     private RegisterCall begin(Verb verb) {
@@ -76,7 +75,8 @@ final class RegisterSession {
         client.call(
                 key,
                 kind,
-                (router, attempt, window, timeout) -> recorded.attempt(attempt, bucket.name(), name(), timeout)
+                (router, envelope) -> recorded.attempt(
+                                envelope.attempt(), envelope.renewed(), bucket.name(), name(), envelope.timeout())
                         .apply(router),
                 call -> {
                     calls--;

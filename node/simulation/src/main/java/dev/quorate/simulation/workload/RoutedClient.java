@@ -1,17 +1,22 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.model.Key;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.sdk.attempts.Attempts;
+import dev.quorate.sdk.attempts.CallKind;
+import dev.quorate.sdk.attempts.RetryBudget;
+import dev.quorate.sdk.attempts.RetryPolicy;
+import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A client that knows the ring, and chooses among a key's owners as the SDKs do. It has no retry budget. */
+/** A client that knows the ring, and chooses among a key's owners as the SDKs do. Its calls run the state machine and the retry budget of the Java SDK. */
 final class RoutedClient {
-    /** Above the numbers of all other clients. */
-    private static final int NUMBER = 70;
-
+    private static final long ATTEMPT_NANOS = 500_000_000;
     private static final long TICK_NANOS = 5_000_000;
 
     // Used by all calls.
@@ -19,17 +24,20 @@ final class RoutedClient {
     final SimCluster cluster;
     final ClientChannel channel;
     final ApiCalls counts;
+    final Attempts.Limits limits;
     final Standstills standstills = new Standstills();
 
     private final List<NodeWatch> nodes = new ArrayList<>();
     private final List<RoutedCall> open = new ArrayList<>();
     private final List<RoutedCall> ended = new ArrayList<>();
     private boolean ticking;
+    private Runnable onIdle = () -> {};
 
-    RoutedClient(Stage stage) {
+    RoutedClient(Stage stage, int number, int retryReserve) {
+        this.limits = new Attempts.Limits(new RetryBudget(retryReserve), ATTEMPT_NANOS, RetryPolicy.MAX_ATTEMPTS);
         this.world = stage.world();
         this.cluster = stage.fleet().first();
-        this.channel = new ClientChannel(stage.fleet(), NUMBER);
+        this.channel = new ClientChannel(stage.fleet(), number);
         this.counts = stage.calls();
         for (int node = 1; node <= cluster.machineCount(); node++) {
             nodes.add(new NodeWatch(world, cluster, channel, node));
@@ -54,16 +62,29 @@ final class RoutedClient {
             then.accept(over);
         });
         open.add(call);
-        call.proceed();
+        limits.budget().requestStarted();
+        call.dispatch();
     }
 
     private void tick() {
         nodes.forEach(NodeWatch::receiveShare);
-        List.copyOf(open).forEach(RoutedCall::look);
+        List.copyOf(open).forEach(RoutedCall::tick);
         ticking = !open.isEmpty();
         if (ticking) {
             channel.after(TICK_NANOS, this::tick);
+        } else {
+            onIdle.run();
         }
+    }
+
+    /** Runs the task each time that the last open call has ended. */
+    void whenIdle(Runnable task) {
+        onIdle = task;
+    }
+
+    boolean isLinearizable(Key key) {
+        return cluster.settings().buckets().stream()
+                .anyMatch(bucket -> bucket.id() == key.bucketId() && bucket.type() == BucketType.LINEARIZABLE);
     }
 
     /** Lets time pass until no call is open. */
@@ -72,5 +93,15 @@ final class RoutedClient {
             world.pass(TICK_NANOS);
         }
         return ended;
+    }
+
+    /** Reads each key a last time, and judges the histories. */
+    void readAndCheck(List<MergingSession> merging, List<RegisterSession> registers, Findings findings) {
+        awaitAll();
+        merging.forEach(MergingSession::read);
+        registers.forEach(register -> register.read(answer -> {}));
+        awaitAll();
+        Duration clockDifference = Duration.ofMillis(2 * cluster.setup().skewMillis());
+        registers.forEach(register -> register.check(findings, clockDifference));
     }
 }

@@ -14,14 +14,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * At each step, a {@link RoutedClient} uses a key of any bucket type, while it also holds a few leases. The cluster needs the latest level, equal
- * clocks and a ring that does not change.
+ * At each step, a {@link RoutedClient} uses a key of any bucket type, while it also holds a few leases. A {@link BurstClient} works beside it.
+ * The cluster needs the latest level, equal clocks and a ring that does not change.
  *
  * @param settling passes before the steps and the faults begin. It decides how far the shares have grown
  */
 public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps) implements Workload<Moment> {
     private static final String PREFIX = "routed-";
     private static final int LEASES = 6;
+
+    /** Above the numbers of the other workloads' clients. */
+    private static final int CLIENT = 70;
+
+    /** The default of the SDKs. */
+    private static final int RETRY_RESERVE = 100;
 
     /** The faults of a plan, and so what is checked besides the safety of each bucket type. */
     public enum Scene {
@@ -61,6 +67,7 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
         private final Scene scene;
         private final Stage stage;
         private final RoutedClient client;
+        private final BurstClient bursts;
         private final SimRandom random;
         private final List<Fault> faults;
         private final long originNanos;
@@ -72,13 +79,16 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
         Sessions(RoutedWorkload workload, Stage stage) {
             this.scene = workload.scene;
             this.stage = stage;
-            this.client = new RoutedClient(stage);
+            this.client = new RoutedClient(stage, CLIENT, RETRY_RESERVE);
             this.random = stage.world().random("routed calls", 0);
             this.faults = client.cluster.settings().spec().faults();
             this.originNanos = stage.world().now();
-            client.cluster.settings().buckets().stream()
+            List<Bucket> buckets = client.cluster.settings().buckets().stream()
                     .filter(bucket -> bucket.name().startsWith(PREFIX))
-                    .forEach(this::addKeys);
+                    .toList();
+            buckets.forEach(this::addKeys);
+            this.bursts = new BurstClient(stage, buckets);
+            bursts.burstAfterSilence();
             stage.schedule(workload.steps, this::step);
             if (scene != Scene.ROUGH) {
                 new LimpCheck(stage, scene == Scene.SICK_MINORITY ? faults : List.of()).watch();
@@ -144,19 +154,16 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
             } else {
                 progress.requireProgress(stage.findings(), stage.calls());
             }
+            new ProgressCheck(faults, originNanos, bursts.awaitAll())
+                    .requireBurstsServed(stage.findings(), stage.calls());
             holders.forEach(holder -> holder.check(stage.findings()));
         }
 
         @Override
         public void probe() {
-            client.awaitAll();
-            merging.forEach(MergingSession::read);
             registers.addAll(leased);
-            registers.forEach(register -> register.read(answer -> {}));
-            client.awaitAll();
-            Duration clockDifference =
-                    Duration.ofMillis(2 * client.cluster.setup().skewMillis());
-            registers.forEach(register -> register.check(stage.findings(), clockDifference));
+            client.readAndCheck(merging, registers, stage.findings());
+            bursts.check();
         }
     }
 }
