@@ -316,12 +316,12 @@ abstract class Call<A> implements Runnable {
 
     /** A failure that did not come to this call alone. */
     final void addFailure(Failure failure) {
-        addFailureAt(null, failure);
+        addFailureAt(null, false, failure);
     }
 
     /** As {@link #addFailure}, and the call avoids that node. */
-    final void addFailureAt(@Nullable Node node, Failure failure) {
-        attempts.hindered(node, failure);
+    final void addFailureAt(@Nullable Node node, boolean wasConnected, Failure failure) {
+        attempts.hindered(node, wasConnected, failure);
         addAttempt(new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), false));
     }
 

@@ -136,7 +136,7 @@ final class CallDriver implements Driver<Node> {
         node.connection.lag().waits(exchangeOf(attempt), attempt.startNanos(), nowNanos);
         if (isGateway(node)) {
             gateways().leaveIfUnfit(node, nowNanos);
-        } else if (silenceNanos(attempt, nowNanos) >= Attempts.SILENT_NANOS) {
+        } else if (silenceNanos(attempt, nowNanos) >= Node.SUSPECT_AFTER_NANOS) {
             Node.reconnectUnlessOneAnswers(choice().candidates(call), call.position(), nowNanos);
         }
     }

@@ -67,7 +67,7 @@ final class Engine implements Cluster.Listener {
                 budget,
                 settings.timeouts().attempt().toNanos(),
                 settings.limits().attempts());
-        topologyCheck = new TopologyCheck(cluster.fetcher(), this::dispatch);
+        topologyCheck = new TopologyCheck(cluster, this::dispatch);
         // Waits, since this loads most of gRPC: in the first call, that would take time from its deadline.
         try {
             CompletableFuture.runAsync(cluster::begin, loop).join();
@@ -390,6 +390,8 @@ final class Engine implements Cluster.Listener {
             fail(call, expiry.expire(call, nowNanos));
         } else if (call.stage == Call.Stage.ATTEMPTS) {
             call.attempts.tick(nowNanos);
+        } else if (call.stage == Call.Stage.REFRESH) {
+            topologyCheck.tick(call, nowNanos);
         } else if (call.stage == Call.Stage.TOPOLOGY && nowNanos - call.startNanos >= call.deadlineNanos - nowNanos) {
             cluster.makeDoWithSeeds();
         }

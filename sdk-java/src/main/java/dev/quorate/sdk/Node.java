@@ -12,6 +12,9 @@ import java.util.Set;
 
 /** One address that the client knows, and what it thinks of it. Confined to the client's loop. */
 final class Node implements Target {
+    /** After this silence of one owner the others are pinged, so that their state is known when the call is overdue. */
+    static final long SUSPECT_AFTER_NANOS = Attempts.SILENT_NANOS / 5;
+
     final NodeConnection connection;
 
     /** From the topology; empty for a seed that no topology has named. */
@@ -102,13 +105,17 @@ final class Node implements Target {
         }
     }
 
+    boolean isSilentFor(long position, long nowNanos) {
+        return connection.lag().silenceNanos(position, nowNanos) >= Attempts.SILENT_NANOS;
+    }
+
     /** If all owners of a key are silent, a NAT gateway has more likely forgotten their connections than they have all frozen. */
     static void reconnectUnlessOneAnswers(List<Node> owners, long position, long nowNanos) {
         boolean oneMayAnswer = false;
         for (Node owner : owners) {
             oneMayAnswer |= owner.connection.lag().mayAnswer(position, nowNanos);
         }
-        if (!oneMayAnswer) {
+        if (!oneMayAnswer && owners.stream().anyMatch(owner -> owner.isSilentFor(position, nowNanos))) {
             owners.forEach(owner -> owner.reconnect(nowNanos));
         }
     }

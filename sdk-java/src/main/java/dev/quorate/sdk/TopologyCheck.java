@@ -19,13 +19,16 @@ final class TopologyCheck {
     static final int EXACT_EXPIRY_LEVEL = 8;
     static final int QUERY_LEVEL = 8;
 
-    private final RingFetcher fetcher;
+    private record Request(Node node, boolean wasConnected, long sentAtNanos) {}
+
+    private final Cluster cluster;
     private final Consumer<Call<?>> dispatch;
     private final List<Call<?>> waiting = new ArrayList<>();
+    private @Nullable Request open;
 
     /** @param dispatch receives each call again after its wait */
-    TopologyCheck(RingFetcher fetcher, Consumer<Call<?>> dispatch) {
-        this.fetcher = fetcher;
+    TopologyCheck(Cluster cluster, Consumer<Call<?>> dispatch) {
+        this.cluster = cluster;
         this.dispatch = dispatch;
     }
 
@@ -46,25 +49,56 @@ final class TopologyCheck {
     void refreshFor(Call<?> call, Node node) {
         call.stage = Call.Stage.REFRESH;
         waiting.add(call);
-        if (waiting.size() == 1) {
+        if (open == null) {
+            Request request = new Request(node, node.isConnected(), call.engine.nanos());
+            open = request;
             // Half of the remaining time: if the node is silent, another one gets the rest.
-            fetcher.fetch(node, (call.deadlineNanos - call.engine.nanos()) / 2, failure -> answered(node, failure));
+            cluster.fetcher()
+                    .fetch(node, (call.deadlineNanos - request.sentAtNanos) / 2, failure -> answered(request, failure));
         }
     }
 
-    private void answered(Node node, @Nullable Failure failure) {
-        List<Call<?>> calls = List.copyOf(waiting);
-        waiting.clear();
-        for (Call<?> call : calls) {
-            if (call.stage != Call.Stage.REFRESH) {
-                continue; // it has ended meanwhile
-            }
+    /** Looks after the connection as an attempt would, and asks again if that has been replaced, or is silent beside a better one. */
+    void tick(Call<?> call, long nowNanos) {
+        Request request = open;
+        if (request == null || nowNanos - request.sentAtNanos < Node.SUSPECT_AFTER_NANOS) {
+            return;
+        }
+        Node asked = request.node;
+        boolean isGateway = cluster.isGateway(asked.connection);
+        if (asked.connection.hasReplacedSince(request.sentAtNanos)
+                || (!isGateway
+                        && asked.isSilentFor(call.position(), nowNanos)
+                        && cluster.choice().betterFor(call, asked, nowNanos) != null)) {
+            dispatchAll(each -> {});
+        } else {
+            Node.reconnectUnlessOneAnswers(
+                    isGateway ? List.of(asked) : cluster.choice().candidates(call), call.position(), nowNanos);
+        }
+    }
+
+    private void answered(Request request, @Nullable Failure failure) {
+        if (!request.equals(open)) {
+            return;
+        }
+        dispatchAll(call -> {
             if (failure == null) {
                 call.topologyRefreshed = true;
             } else {
-                call.addFailureAt(node, failure);
+                call.addFailureAt(request.node, request.wasConnected, failure);
             }
-            dispatch.accept(call);
+        });
+    }
+
+    private void dispatchAll(Consumer<Call<?>> prepare) {
+        List<Call<?>> calls = List.copyOf(waiting);
+        waiting.clear();
+        open = null;
+        for (Call<?> call : calls) {
+            if (call.stage == Call.Stage.REFRESH) { // else it has ended meanwhile
+                prepare.accept(call);
+                dispatch.accept(call);
+            }
         }
     }
 }

@@ -20,6 +20,7 @@ class PlantedMistakesTest {
         LEASE_IS_NOT_READ_AFTER_AN_UNKNOWN_OUTCOME,
         CUT_OFF_NODE_IS_NOT_LEFT_AT_ONCE,
         ANY_WRITE_IS_HEDGED,
+        LEAVING_A_LATE_NODE_IS_FREE,
         LINEARIZABLE_PUTS_ARE_COMBINED,
         ADDS_ARE_NOT_COMBINED
     }
@@ -50,6 +51,7 @@ class PlantedMistakesTest {
                         new RefusalsTest(),
                         test -> test.eachUntriedOwnerIsAskedWithoutDelayOrBudget(
                                 QuorateException.Reason.NOT_ENOUGH_REPLICAS_ALIVE));
+            case LEAVING_A_LATE_NODE_IS_FREE -> run(new LateNodeTest(), LateNodeTest::hedgesComeFromTheRetryBudget);
             case ANY_WRITE_IS_HEDGED ->
                 run(new LateNodeTest(), test -> test.otherWritesAreNotHedged("SIBLINGS", "put"));
             case LINEARIZABLE_PUTS_ARE_COMBINED ->

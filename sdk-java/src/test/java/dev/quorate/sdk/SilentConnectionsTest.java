@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.sdk.attempts.Attempts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -29,6 +30,7 @@ class SilentConnectionsTest {
     private final TcpBalancer nat = new TcpBalancer(List.of(node));
     private final QuorateClient.Builder builder =
             cluster.builder().attemptTimeout(Duration.ofMillis(500)).retryReserve(1);
+    private final List<TcpBalancer> nats = new ArrayList<>(List.of(nat));
     private QuorateClient client;
     private ClientProbe probe;
     private Bucket<String> bucket;
@@ -41,7 +43,9 @@ class SilentConnectionsTest {
     @AfterEach
     void close() throws IOException {
         client.close();
-        nat.close();
+        for (TcpBalancer each : nats) {
+            each.close();
+        }
         cluster.close();
     }
 
@@ -192,6 +196,72 @@ class SilentConnectionsTest {
         calls.forEach(CompletableFuture::join);
         assertPutsCameAs(attempt);
         assertThat(node.streamsOpened()).isEqualTo(2);
+    }
+
+    @Test
+    void aLoneWriteDoesNotTryOneForgottenConnectionAfterTheOther() throws IOException {
+        for (int number = 2; number <= 5; number++) {
+            FakeNode added = cluster.add("n" + number);
+            added.offersPings = true;
+            nats.add(new TcpBalancer(List.of(added)));
+            added.advertised = nats.get(number - 1).address();
+        }
+        cluster.rowWidth = 5;
+        cluster.bucketReplicas = 5;
+        builder.retryReserve(100);
+        connectThroughNatAndIdle("LATEST");
+        nats.forEach(TcpBalancer::forgetConnections);
+        CompletableFuture<?> write = bucket.putAsync("k", "v");
+        probe.awaitCalls(1, call -> call.driver.mainExchange().wasSent());
+
+        time.advance(Duration.ofMillis(510));
+        await().until(() -> cluster.nodes.stream().allMatch(each -> each.pings.get() == 2));
+        nats.forEach(each -> probe.awaitPong(each.address()));
+        time.advance(Duration.ofMillis(490));
+
+        write.join();
+        assertThat(client.counters().retries()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScanSurvivesAForgottenConnectionWhileItAsksForTheRing(boolean reset) throws IOException {
+        connectThroughNatAndIdle("LATEST");
+        nat.forgetConnections();
+        CompletableFuture<Long> keys = Calls.inBackground(
+                () -> bucket.scan(ScanOptions.DEFAULT).stream().count());
+        probe.awaitCalls(1, call -> call.stage == Call.Stage.REFRESH);
+
+        if (reset) {
+            nat.switchTo(List.of(node));
+        } else {
+            time.advance(Duration.ofMillis(600));
+            await().until(() -> node.pings.get() == 2);
+            time.advance(Duration.ofMillis(5));
+        }
+
+        assertThat(keys.join()).isZero();
+    }
+
+    @Test
+    void aQueuedWriteIsHeldOnceItsNodeIsQuietAndLeavesWhenTheOldConnectionRecovers() {
+        connect();
+        node.withholdPongs();
+        node.greetsAfter = new CompletableFuture<>();
+        node.reaction = request ->
+                request.kind().equals("get") ? new FakeNode.Reaction.Silence() : new FakeNode.Reaction.Serve();
+        var unused = bucket.getAsync("k");
+        await().until(() -> node.count("get") == 2);
+        time.advance(Duration.ofMillis(700));
+        await().until(() -> node.streamsOpened() == 2);
+        CompletableFuture<?> write = bucket.putAsync("k", "v");
+
+        time.advance(Duration.ofMillis(305));
+        awaitHeld(1);
+        node.resumePongs();
+
+        write.join();
+        assertThat(node.count("put")).isOne();
     }
 
     private void assertPutsCameAs(int attempt) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -84,6 +85,11 @@ final class Channels implements AutoCloseable {
             open.put(endpoint, known);
         }
         return known;
+    }
+
+    boolean isConnected(Endpoint endpoint) {
+        return open.getOrDefault(endpoint, List.of()).stream()
+                .anyMatch(route -> route.channel().getState(false) == ConnectivityState.READY);
     }
 
     /** The next call to the endpoint opens new channels. */

@@ -112,7 +112,10 @@ public final class ClusterConnection implements AutoCloseable {
         if (effect == Effect.WRITES) {
             // A quiet node may have frozen, or its connection may be forgotten. A new handshake shows that while
             // the write is still unsent, and can go to the next node (limping.md K11).
-            asked.stream().filter(lastAnswers::takeIfStale).forEach(channels::forget);
+            asked.stream()
+                    .filter(lastAnswers::isQuiet)
+                    .filter(channels::isConnected)
+                    .forEach(channels::forget);
         }
         Connecting connecting = new Connecting(channels, asked, timeout);
         List<RpcFailure> failures = new ArrayList<>();

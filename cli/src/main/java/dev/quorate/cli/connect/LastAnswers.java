@@ -26,12 +26,11 @@ final class LastAnswers {
         moments.put(endpoint, new Moment(nanos.getAsLong(), wallMillis.getAsLong()));
     }
 
-    /** Returns true once after the endpoint's last answer has become too old to show that it is alive. */
-    boolean takeIfStale(Endpoint endpoint) {
+    /** Whether the endpoint has given no answer that is recent enough to show that it is alive. */
+    boolean isQuiet(Endpoint endpoint) {
         Moment last = moments.get(endpoint);
-        return last != null
-                && (nanos.getAsLong() - last.nanos > Attempts.RECENT_NANOS
-                        || Math.abs(wallMillis.getAsLong() - last.wallMillis) > Attempts.RECENT_NANOS / 1_000_000)
-                && moments.remove(endpoint, last);
+        return last == null
+                || nanos.getAsLong() - last.nanos > Attempts.RECENT_NANOS
+                || Math.abs(wallMillis.getAsLong() - last.wallMillis) > Attempts.RECENT_NANOS / 1_000_000;
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * ROUTING     send     the call needs a sign of life from the node  hold, ping     HELD
  * ROUTING     send     otherwise                                    send           OPEN
  * HELD        heard    the node has answered, or is connected anew  send           OPEN
+ * OPEN        tick     unsent, and it needs a sign of life by now   hold, ping     HELD
  * HELD, OPEN  tick     unsent, and a better node exists             as for send    HELD, OPEN
  * OPEN        tick     the node is unfit, and a hedge is safe       send a hedge   OPEN
  * OPEN        tick     overdue or stranded, and safe to give up     as for send    HELD, OPEN
@@ -205,14 +206,20 @@ public final class Attempts<N extends Target> {
                 + (attempt.beganConnected
                         ? patienceNanos()
                         : Math.min(patienceNanos(), (deadlineNanos - nowNanos) / 2));
-        if (needsSignOfLife() && driver.isQuiet(node, nowNanos)) {
-            state = State.HELD;
-            driver.hold(attempt);
-            driver.ping(node, nowNanos);
-        } else {
+        if (!holds(attempt, nowNanos)) {
             state = State.OPEN;
             driver.send(attempt);
         }
+    }
+
+    private boolean holds(Attempt<N> attempt, long nowNanos) {
+        if (!needsSignOfLife() || !driver.isQuiet(attempt.node, nowNanos)) {
+            return false;
+        }
+        state = State.HELD;
+        driver.hold(attempt);
+        driver.ping(attempt.node, nowNanos);
+        return true;
     }
 
     // A quiet node may have frozen, or its connection may be forgotten (limping.md K11). A repetition that is bound
@@ -343,7 +350,8 @@ public final class Attempts<N extends Target> {
     // ---- Failures ----
 
     /** A failure outside of the attempts, such as that of a request for the ring. The call avoids the node, if there is one. */
-    public void hindered(@Nullable N node, Failure failure) {
+    public void hindered(@Nullable N node, boolean wasConnected, Failure failure) {
+        lostAt = wasConnected ? node : lostAt;
         history.remember(failure);
         if (node != null) {
             history.avoid(node);
@@ -563,6 +571,9 @@ public final class Attempts<N extends Target> {
 
     /** Call every few milliseconds until the deadline. */
     public void tick(long nowNanos) {
+        if (state == State.OPEN && main != null && !main.sent && holds(main, nowNanos)) {
+            return; // its node has fallen quiet while it waited in the client
+        }
         heard(nowNanos);
         boolean due = nowNanos - dueNanos >= 0;
         switch (state) {

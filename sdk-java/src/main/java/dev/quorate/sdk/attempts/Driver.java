@@ -12,7 +12,7 @@ public interface Driver<N extends Target> extends Route<N> {
     /** Sends an attempt or a hedge, and reports when it has left and how it has ended. */
     void send(Attempt<N> attempt);
 
-    /** Waits for a message of the attempt's node, and then calls {@link Attempts#heard}. */
+    /** Keeps the attempt unsent until its node has sent a message, and then calls {@link Attempts#heard}. */
     void hold(Attempt<N> attempt);
 
     /** Pings the node, unless a ping is open. */

@@ -64,6 +64,7 @@ final class Dispatcher {
     }
 
     void hold(Exchange exchange) {
+        forget(exchange);
         held.add(exchange);
     }
 

@@ -202,7 +202,11 @@ public final class NodeConnection {
 
     /** Whether a new stream has taken over since the exchange was sent. */
     public boolean hasReplaced(Exchange exchange) {
-        return exchange.wasSent() && exchange.sentAtNanos - replacedAtNanos < 0;
+        return exchange.wasSent() && hasReplacedSince(exchange.sentAtNanos);
+    }
+
+    public boolean hasReplacedSince(long thenNanos) {
+        return thenNanos - replacedAtNanos < 0;
     }
 
     /** The stream that carries the sent exchange, or that shares the connection of its unary call. */
@@ -333,7 +337,7 @@ public final class NodeConnection {
             return false;
         }
         channel.enterIdle();
-        openSuccessor(RECONNECT_GREETING_SECONDS);
+        openSuccessor(watcher.isGateway(this) ? RECONNECT_GREETING_SECONDS : SUCCESSOR_GREETING_SECONDS);
         return true;
     }
 
@@ -513,7 +517,10 @@ public final class NodeConnection {
         lastReceivedNanos = nowNanos;
         if (stream != null) {
             stream.lag.heard(nowNanos);
-            stream.lag.answered(nowNanos, wallMillis());
+            // The call may have used another connection than the stream, on which a pipelined write would leave.
+            if (!settings.pipelined()) {
+                stream.lag.answered(nowNanos, wallMillis());
+            }
         }
     }
 
@@ -548,6 +555,13 @@ public final class NodeConnection {
         lastReceivedNanos = nowNanos;
         cost().loadReported(message.getLoad());
         watcher.epochReported(this, message.getEpoch());
+        if (message.getPong()
+                && from == stream
+                && successor != null
+                && successor.token == from.token
+                && !watcher.isGateway(this)) {
+            successor.cancel("the present connection answers again");
+        }
         if (message.getPong() || message.hasGreeting()) {
             dispatcher.wakeHeld();
         }

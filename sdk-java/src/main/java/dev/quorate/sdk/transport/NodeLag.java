@@ -86,6 +86,12 @@ public final class NodeLag {
         return stream == null ? 0 : stream.lag.silenceNanos(nowNanos);
     }
 
+    /** The same for the stream of this position. */
+    public long silenceNanos(long position, long nowNanos) {
+        PipelineStream stream = streamFor(position);
+        return stream == null ? 0 : stream.lag.silenceNanos(nowNanos);
+    }
+
     private @Nullable PipelineStream streamFor(long position) {
         PipelineStream first = connection.greetedStream();
         return first == null ? null : loopStreams.streamFor(position, first);

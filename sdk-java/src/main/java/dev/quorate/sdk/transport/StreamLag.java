@@ -95,14 +95,14 @@ final class StreamLag {
     /** For how long nothing has come, although a message is owed. */
     long silenceNanos(long nowNanos) {
         if (pingOpen) {
-            return Math.min(nowNanos - heardAtNanos, clock.nanos(nowNanos) - pingedAtAwakeNanos);
+            return Math.min(nowNanos - answeredAtNanos, clock.nanos(nowNanos) - pingedAtAwakeNanos);
         }
         return isSilent(nowNanos) ? nowNanos - silentSinceNanos : 0;
     }
 
     /** False if nothing has come for long, and a pong is late. Sends the ping that finds that out. */
     boolean mayAnswer(long nowNanos) {
-        if (!offersPings || nowNanos - heardAtNanos < Attempts.SILENT_NANOS) {
+        if (!offersPings || nowNanos - answeredAtNanos < Attempts.SILENT_NANOS) {
             return true;
         }
         pingUnlessOpen(nowNanos);

@@ -27,7 +27,7 @@ final class BurstClient {
 
     BurstClient(Stage stage, List<Bucket> buckets) {
         this.stage = stage;
-        this.client = new RoutedClient(stage, NUMBER, RETRY_RESERVE);
+        this.client = new RoutedClient(stage, NUMBER, RETRY_RESERVE, false);
         this.random = stage.world().random("bursts", 0);
         this.untilNanos = stage.world().now() + client.cluster.setup().chaosNanos();
         for (int number = 0; number < KEYS_PER_BUCKET; number++) {

@@ -185,9 +185,10 @@ final class RoutedCall implements Driver<NodeWatch> {
         return attempt.node().silenceNanos();
     }
 
+    /** Every other call pretends so for its first attempt, which the node may still carry out. */
     @Override
     public boolean isOnFormerConnection(Attempt<NodeWatch> attempt) {
-        return false;
+        return client.replacesConnections && startNanos % 2 == 0 && attempt.startNanos() == startNanos;
     }
 
     @Override

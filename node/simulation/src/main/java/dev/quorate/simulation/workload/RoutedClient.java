@@ -25,6 +25,7 @@ final class RoutedClient {
     final ClientChannel channel;
     final ApiCalls counts;
     final Attempts.Limits limits;
+    final boolean replacesConnections;
     final Standstills standstills = new Standstills();
 
     private final List<NodeWatch> nodes = new ArrayList<>();
@@ -33,7 +34,8 @@ final class RoutedClient {
     private boolean ticking;
     private Runnable onIdle = () -> {};
 
-    RoutedClient(Stage stage, int number, int retryReserve) {
+    RoutedClient(Stage stage, int number, int retryReserve, boolean replacesConnections) {
+        this.replacesConnections = replacesConnections;
         this.limits = new Attempts.Limits(new RetryBudget(retryReserve), ATTEMPT_NANOS, RetryPolicy.MAX_ATTEMPTS);
         this.world = stage.world();
         this.cluster = stage.fleet().first();

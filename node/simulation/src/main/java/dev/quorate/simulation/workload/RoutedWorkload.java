@@ -79,7 +79,7 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
         Sessions(RoutedWorkload workload, Stage stage) {
             this.scene = workload.scene;
             this.stage = stage;
-            this.client = new RoutedClient(stage, CLIENT, RETRY_RESERVE);
+            this.client = new RoutedClient(stage, CLIENT, RETRY_RESERVE, scene == Scene.ROUGH);
             this.random = stage.world().random("routed calls", 0);
             this.faults = client.cluster.settings().spec().faults();
             this.originNanos = stage.world().now();
@@ -149,13 +149,14 @@ public record RoutedWorkload(Scene scene, Duration settling, List<Moment> steps)
                 return;
             }
             ProgressCheck progress = new ProgressCheck(faults, originNanos, client.awaitAll());
+            ProgressCheck ofBursts = new ProgressCheck(faults, originNanos, bursts.awaitAll());
             if (scene == Scene.ALL_ALIKE) {
                 progress.requireAllServed(stage.findings());
+                ofBursts.requireAllServed(stage.findings());
             } else {
                 progress.requireProgress(stage.findings(), stage.calls());
+                ofBursts.requireBurstsServed(stage.findings(), stage.calls());
             }
-            new ProgressCheck(faults, originNanos, bursts.awaitAll())
-                    .requireBurstsServed(stage.findings(), stage.calls());
             holders.forEach(holder -> holder.check(stage.findings()));
         }
 
