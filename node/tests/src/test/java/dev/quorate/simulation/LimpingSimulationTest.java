@@ -57,6 +57,7 @@ class LimpingSimulationTest {
             2002, a loop without writes must not report its node's slow disk as quick
             1456, the last slow sync must not count once quick ones have followed
             1303, a hedge that meets a second sick node moves on
+            7801351, a pong must not invite a write that its node refuses while the budget is empty
             """)
     void aSeedWithARareSituationPasses(long seed, String situation) {
         assertThat(Simulation.run(LimpingPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())

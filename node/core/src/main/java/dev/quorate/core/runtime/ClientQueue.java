@@ -72,6 +72,11 @@ public final class ClientQueue {
         return turns.standstill.unreadSinceNanos();
     }
 
+    /** See {@link Standstill#whenPongIsDue}. */
+    public void whenPongIsDue(Runnable pong) {
+        turns.standstill.whenPongIsDue(pong);
+    }
+
     /** Call when the call has a next operation, and is not in the queue. If nothing else waits, its operations start before this returns. */
     public void add(WaitingCall call) {
         calls.add(call);

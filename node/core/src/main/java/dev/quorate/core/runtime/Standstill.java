@@ -21,6 +21,9 @@ public final class Standstill {
 
     static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
 
+    /** After a shorter standstill, hardly a write has so short a timeout that it is refused. */
+    private static final Duration DELAYS_PONGS = Duration.ofMillis(500);
+
     private final Clock clock;
     private final EventLoop loop;
     private final Metrics.Counter refused;
@@ -63,6 +66,21 @@ public final class Standstill {
             refused.increment();
         }
         return over;
+    }
+
+    /**
+     * Sends a pong at once, or after the looks of a long standstill. A pong brings a client's writes back to this node, and each refusal would cost it a retry.
+     */
+    public void whenPongIsDue(Runnable pong) {
+        awaitLooks(pong, LOOKS + 1);
+    }
+
+    private void awaitLooks(Runnable pong, int waitsLeft) {
+        if (waitsLeft == 0 || Math.max(unnoticedNanos(clock.nanos()), stoodNanos) < DELAYS_PONGS.toNanos()) {
+            pong.run();
+        } else {
+            loop.after(LOOK_INTERVAL, () -> awaitLooks(pong, waitsLeft - 1));
+        }
     }
 
     /** The length of a standstill after which no tick has run yet, or 0. The loop may read its sockets before it runs its timers. */

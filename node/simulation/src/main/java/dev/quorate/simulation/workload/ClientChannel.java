@@ -102,13 +102,17 @@ final class ClientChannel {
         });
     }
 
-    /** The loop of the client's connection answers a ping at once. {@code ended} learns whether the pong has come. */
-    void ping(SimCluster cluster, int node, long timeoutNanos, Consumer<Boolean> ended) {
+    /** The loop of the client's connection answers a ping. {@code ended} learns whether the pong has come. */
+    void ping(SimCluster cluster, int node, long timeoutNanos, Standstills standstills, Consumer<Boolean> ended) {
         call(
                 cluster,
                 node,
                 timeoutNanos,
-                process -> CompletableFuture.completedStage(PONG),
+                process -> {
+                    CompletableFuture<Result<ClientAnswer>> pong = new CompletableFuture<>();
+                    standstills.of(process).whenPongIsDue(() -> pong.complete(PONG));
+                    return pong;
+                },
                 false,
                 reply -> ended.accept(reply instanceof Reply.Answered));
     }

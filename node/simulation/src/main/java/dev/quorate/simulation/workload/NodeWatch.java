@@ -27,6 +27,7 @@ final class NodeWatch implements Target {
     private final SimWorld world;
     private final SimCluster cluster;
     private final ClientChannel channel;
+    private final Standstills standstills;
     private final List<Runnable> held = new ArrayList<>();
     private long overloadedUntilNanos;
     private int share = OwnerOrder.FULL_SHARE;
@@ -38,7 +39,8 @@ final class NodeWatch implements Target {
     private long originMillis;
     private long hybridMillis;
 
-    NodeWatch(SimWorld world, SimCluster cluster, ClientChannel channel, int number) {
+    NodeWatch(SimWorld world, SimCluster cluster, ClientChannel channel, Standstills standstills, int number) {
+        this.standstills = standstills;
         this.world = world;
         this.cluster = cluster;
         this.channel = channel;
@@ -162,7 +164,7 @@ final class NodeWatch implements Target {
     private void ping() {
         pinging = true;
         pingedAtNanos = world.now();
-        channel.ping(cluster, number, KEEPALIVE_NANOS, ponged -> {
+        channel.ping(cluster, number, KEEPALIVE_NANOS, standstills, ponged -> {
             pinging = false;
             lastPingNanos = world.now() - pingedAtNanos;
             lowestPingNanos = Math.min(lowestPingNanos, lastPingNanos);

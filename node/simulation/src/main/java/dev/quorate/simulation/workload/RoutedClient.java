@@ -42,7 +42,7 @@ final class RoutedClient {
         this.channel = new ClientChannel(stage.fleet(), number);
         this.counts = stage.calls();
         for (int node = 1; node <= cluster.machineCount(); node++) {
-            nodes.add(new NodeWatch(world, cluster, channel, node));
+            nodes.add(new NodeWatch(world, cluster, channel, standstills, node));
         }
     }
 

@@ -18,6 +18,11 @@ final class Standstills {
 
     /** Call on the loop that reads the request. */
     boolean refuses(SimProcess process, boolean isWrite, Duration timeout) {
+        return isWrite && of(process).refusesWrite(timeout);
+    }
+
+    /** Call on that loop too. */
+    Standstill of(SimProcess process) {
         Watch watch = byMachine.get(process.machine());
         if (watch == null || watch.process != process) {
             NodeContext node = process.shard().replica().node();
@@ -25,6 +30,6 @@ final class Standstills {
             watch.standstill.watch();
             byMachine.put(process.machine(), watch);
         }
-        return isWrite && watch.standstill.refusesWrite(timeout);
+        return watch.standstill;
     }
 }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An idle loop that stands still begins no write whose caller has given up, and serves all else as before. */
@@ -47,6 +49,21 @@ class StandstillTest {
         loop.run(ofSeconds(1));
 
         assertThat(client.refused).as("refused").isOne();
+    }
+
+    @Test
+    void aPongWaitsUntilWritesAreTakenAgain() {
+        Standstill standstill = loop.turns.standstill();
+        List<Boolean> refusedAtPong = new ArrayList<>();
+        Runnable pong = () -> refusedAtPong.add(standstill.refusesWrite(TIMEOUT));
+        standstill.whenPongIsDue(pong);
+        assertThat(refusedAtPong).containsExactly(false);
+
+        loop.work(PAUSE);
+        standstill.whenPongIsDue(pong);
+        loop.run(ofMillis(70));
+
+        assertThat(refusedAtPong).containsExactly(false, false);
     }
 
     @Test

@@ -93,6 +93,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     private boolean redirectable;
 
     private boolean newsDue;
+    private boolean pingOpen;
     private boolean pongDue;
     private boolean closed;
 
@@ -169,8 +170,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
             return;
         }
         if (request.operations().count() == 0) {
-            pongDue = true;
-            scheduleDrain();
+            pinged();
         } else {
             Message message = new Message(request, queue.arrivalNanos(), queue.unreadSinceNanos());
             messages.add(message);
@@ -307,6 +307,18 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         if (mayReceive && !closed && !noMore && hasRoom && clientReads) {
             mayReceive = false;
             observer.request(1);
+        }
+    }
+
+    /** One pong answers all pings before it. */
+    private void pinged() {
+        if (!pingOpen) {
+            pingOpen = true;
+            queue.whenPongIsDue(() -> {
+                pingOpen = false;
+                pongDue = true;
+                scheduleDrain();
+            });
         }
     }
 
