@@ -210,4 +210,27 @@ class PrefixesTest {
         assertThat(run.err()).contains("--prefix is empty");
         assertThat(node.received(PutRequest.class)).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "scan -b carts",
+                "scan --all-buckets --keys-only",
+                "query -b carts --partition t1/a",
+                "watch -b carts --existing --until-complete"
+            })
+    void documentsHaveThePartitionKeyAndTheSortKey(String line) {
+        kvctl("bucket create carts --separator /");
+        List.of("t1%2Fa/00000000000000000017", "t1%2Fa/x/17").forEach(key -> node.store("carts", key, "v"));
+
+        assertThat(kvctl(line + " -o json").out().replace('"', '\''))
+                .contains("'partitionKey':'t1/a','sortKey':17", "'partitionKey':'t1/a','sortKey':'x/17'");
+    }
+
+    @Test
+    void documentsOfABucketWithoutASeparatorHaveNeither() {
+        node.store("default", "t1/a", "v");
+
+        assertThat(kvctl("scan -o json").out()).contains("t1/a").doesNotContain("partitionKey", "sortKey");
+    }
 }

@@ -7,9 +7,12 @@ import dev.quorate.sdk.transport.NodeConnection;
 
 /** One page of the change feed. */
 final class ChangesCall extends PageCall<ChangesResponse> {
+    private final boolean first;
 
-    ChangesCall(Engine engine, ChangesRequest request, long startNanos, long deadlineNanos) {
+    /** @param first whether the watch has yet to learn the separator of its bucket */
+    ChangesCall(Engine engine, ChangesRequest request, boolean first, long startNanos, long deadlineNanos) {
         super(engine, request.getBucket(), request, startNanos, deadlineNanos);
+        this.first = first;
     }
 
     @Override
@@ -20,6 +23,11 @@ final class ChangesCall extends PageCall<ChangesResponse> {
     @Override
     String feature() {
         return "watch";
+    }
+
+    @Override
+    boolean needsPresentTopology() {
+        return first;
     }
 
     @Override

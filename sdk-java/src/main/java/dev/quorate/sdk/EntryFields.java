@@ -17,10 +17,22 @@ final class EntryFields {
 
     private EntryFields() {}
 
+    static Map<String, Object> of(EntryKey key, @Nullable Versioned<?> state) {
+        return of(
+                key.bytes().toStringUtf8(),
+                key.partitionKey().orElse(null),
+                key.sortKey().orElse(null),
+                state);
+    }
+
     /** @param state null for an entry without values */
-    static Map<String, Object> of(String key, @Nullable SortKey sortKey, @Nullable Versioned<?> state) {
+    static Map<String, Object> of(
+            String key, @Nullable String partitionKey, @Nullable SortKey sortKey, @Nullable Versioned<?> state) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("key", key);
+        if (partitionKey != null) {
+            fields.put("partitionKey", partitionKey);
+        }
         if (sortKey != null) {
             fields.put("sortKey", sortKey.isNumber() ? Long.valueOf(sortKey.number()) : sortKey.toString());
         }

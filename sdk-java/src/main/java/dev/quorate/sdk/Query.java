@@ -36,6 +36,7 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     private final QueryOptions options;
 
     private Iterator<ScanResponse.Entry> page = Collections.emptyIterator();
+    private int separator;
 
     /** How many keys the limit leaves to later pages. */
     private long wanted;
@@ -165,12 +166,13 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     }
 
     private void turnTo(QueryResponse response) {
+        separator = EntryKey.separatorIn(engine.ring(), shape.bucket());
         page = response.getEntriesList().iterator();
         wanted -= response.getEntriesCount();
         after = wanted <= 0 || response.getResumeAfter().isEmpty() ? null : response.getResumeAfter();
     }
 
     private ScanEntry<T> give(ScanResponse.Entry entry) {
-        return ScanEntry.listed(shape, entry, options.keysOnly());
+        return ScanEntry.listed(shape, entry, separator, options.keysOnly());
     }
 }

@@ -188,8 +188,7 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
     /** From the topology that the first page has refreshed. */
     private KeyOrder keyOrder() {
         Ring ring = engine.ring();
-        Ring.BucketPlacement bucket =
-                ring == null ? null : ring.bucket(shape.bucket().isEmpty() ? "default" : shape.bucket());
+        Ring.BucketPlacement bucket = EntryKey.placementIn(ring, shape.bucket());
         if (ring == null || bucket == null) {
             throw new QuorateException(
                     QuorateException.Reason.BUCKET_NOT_FOUND,
@@ -225,6 +224,6 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
 
     private ScanEntry<T> give(ScanResponse.Entry entry) {
         lastGiven = entry.getKey();
-        return ScanEntry.listed(shape, entry, options.keysOnly());
+        return ScanEntry.listed(shape, entry, requireNonNull(order).bucket().separator(), options.keysOnly());
     }
 }

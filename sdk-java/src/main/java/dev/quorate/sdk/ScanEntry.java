@@ -3,37 +3,53 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One key that a {@link Scan} or a {@link Query} has found. Thread-safe. */
 public final class ScanEntry<T> {
-    private final ByteString key;
+    private final EntryKey key;
     private final @Nullable Versioned<T> versioned;
 
-    private ScanEntry(ByteString key, @Nullable Versioned<T> versioned) {
+    private ScanEntry(EntryKey key, @Nullable Versioned<T> versioned) {
         this.key = key;
         this.versioned = versioned;
     }
 
-    static <T> ScanEntry<T> listed(ValueShape<T> shape, ScanResponse.Entry entry, boolean keysOnly) {
-        return new ScanEntry<>(entry.getKey(), keysOnly ? null : Versioned.listed(shape, entry));
+    static <T> ScanEntry<T> listed(ValueShape<T> shape, ScanResponse.Entry entry, int separator, boolean keysOnly) {
+        return new ScanEntry<>(
+                new EntryKey(entry.getKey(), separator), keysOnly ? null : Versioned.listed(shape, entry));
     }
 
     /** An entry for a program's tests. */
     public static <T> ScanEntry<T> of(String key, Versioned<T> versioned) {
-        return new ScanEntry<>(ByteString.copyFrom(Bucket.utf8(key)), requireNonNull(versioned, "versioned"));
+        return new ScanEntry<>(EntryKey.of(key), requireNonNull(versioned, "versioned"));
+    }
+
+    /** An entry for a program's tests, as from a bucket with the separator {@code /}. */
+    public static <T> ScanEntry<T> of(String partitionKey, SortKey sortKey, Versioned<T> versioned) {
+        return new ScanEntry<>(EntryKey.of(partitionKey, sortKey), requireNonNull(versioned, "versioned"));
     }
 
     /** The key as text. Bytes that are not UTF-8 are replaced; {@link #keyBytes()} keeps them. */
     public String key() {
-        return key.toStringUtf8();
+        return key.bytes().toStringUtf8();
     }
 
     public byte[] keyBytes() {
-        return key.toByteArray();
+        return key.bytes().toByteArray();
+    }
+
+    /** The partition key without escapes, as {@link Bucket#partition} takes it. Empty if the bucket has no separator. */
+    public Optional<String> partitionKey() {
+        return key.partitionKey();
+    }
+
+    /** The number or the text under which the key was put. Empty if the bucket has no separator. */
+    public Optional<SortKey> sortKey() {
+        return key.sortKey();
     }
 
     /**
@@ -55,11 +71,12 @@ public final class ScanEntry<T> {
      */
     @JsonValue
     public Map<String, Object> toMap() {
-        return toMap(null);
+        return EntryFields.of(key, versioned);
     }
 
-    Map<String, Object> toMap(@Nullable SortKey sortKey) {
-        return EntryFields.of(key(), sortKey, versioned);
+    /** For the entry of a handle, whose caller knows the partition key. */
+    Map<String, Object> toMap(SortKey sortKey) {
+        return EntryFields.of(key(), null, sortKey, versioned);
     }
 
     @Override

@@ -92,6 +92,8 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
         FeedPosition from = position;
         long nowNanos = engine.nanos();
         long deadlineNanos = engine.deadlineNanos(nowNanos, timeout);
+        // Entries need the separator, and the bucket may be newer than the client's topology.
+        boolean refresh = from.feed().isEmpty() || EntryKey.placementIn(engine.ring(), filters.getBucket()) == null;
         ByteString token = from.dueScan();
         if (token != null) {
             ScanRequest scan = ScanRequest.newBuilder()
@@ -103,7 +105,7 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
                     .setPageToken(token)
                     .setKnowsGroups(true)
                     .build();
-            ScanCall call = new ScanCall(engine, scan, false, nowNanos, deadlineNanos);
+            ScanCall call = new ScanCall(engine, scan, refresh, nowNanos, deadlineNanos);
             engine.submit(call, scan.getSerializedSize(), mayBlock);
             return call.result.thenApply(page -> new WatchPage<>(
                     entries(page.getEntriesList()),
@@ -116,7 +118,7 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
             next.getWaitBuilder().setNanos((int) Math.min(WAIT_NANOS, (deadlineNanos - nowNanos) / 4));
         }
         ChangesRequest request = next.build();
-        ChangesCall call = new ChangesCall(engine, request, nowNanos, deadlineNanos);
+        ChangesCall call = new ChangesCall(engine, request, refresh, nowNanos, deadlineNanos);
         engine.submit(call, request.getSerializedSize(), mayBlock);
         return call.result.thenApply(page -> new WatchPage<>(
                 entries(page.getEntriesList()),
@@ -126,8 +128,12 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     }
 
     private List<WatchEntry<T>> entries(List<ScanResponse.Entry> sent) {
+        int separator = EntryKey.separatorIn(engine.ring(), filters.getBucket());
         return sent.stream()
-                .map(entry -> new WatchEntry<>(entry.getKey(), entry.getSiblingsCount() > 0, () -> reader.apply(entry)))
+                .map(entry -> new WatchEntry<>(
+                        new EntryKey(entry.getKey(), separator),
+                        entry.getSiblingsCount() > 0,
+                        () -> reader.apply(entry)))
                 .toList();
     }
 }

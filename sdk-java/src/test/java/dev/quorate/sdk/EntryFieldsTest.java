@@ -46,7 +46,7 @@ class EntryFieldsTest {
         ScanResponse.Entry.Builder listed = ScanResponse.Entry.newBuilder().setKey(ByteString.copyFromUtf8("views"));
         listed.addSiblingsBuilder().setValue(ByteString.copyFromUtf8("1_000"));
         ScanEntry<Long> broken =
-                ScanEntry.listed(new ValueShape<>("default", Codec.integer(), null), listed.build(), false);
+                ScanEntry.listed(new ValueShape<>("default", Codec.integer(), null), listed.build(), '/', false);
 
         assertThat(broken.toString()).contains("views", "1_000");
         assertThatThrownBy(broken::toMap).isInstanceOf(QuorateException.class);
@@ -57,10 +57,18 @@ class EntryFieldsTest {
         ScanResponse.Entry.Builder listed = ScanResponse.Entry.newBuilder().setKey(ByteString.copyFromUtf8("views"));
         listed.addSiblingsBuilder().setValue(ByteString.copyFromUtf8("1_000"));
         Versioned<Long> broken = ScanEntry.listed(
-                        new ValueShape<>("default", Codec.integer(), null), listed.build(), false)
+                        new ValueShape<>("default", Codec.integer(), null), listed.build(), '/', false)
                 .versioned();
 
-        assertThat(json(new WatchEntry<>(listed.getKey(), true, () -> broken)))
+        assertThat(json(new WatchEntry<>(EntryKey.of("views"), true, () -> broken)))
                 .contains("'key':'views'", "'error':", "'present':true");
+    }
+
+    @Test
+    void theEntriesOfScansAndWatchesHaveBothPartsOfTheirKey() {
+        assertThat(json(ScanEntry.of("a/b", SortKey.of(7), Versioned.of("v", Context.EMPTY))))
+                .isEqualTo("{'key':'a%2Fb/00000000000000000007','partitionKey':'a/b','sortKey':7,'value':'v'}");
+        assertThat(json(WatchEntry.of("5%", SortKey.of("x/y"), Versioned.absent())))
+                .isEqualTo("{'key':'5%25/x/y','partitionKey':'5%','sortKey':'x/y','present':false}");
     }
 }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PartitionKeysTest {
     private static ByteString bytes(String hex) {
@@ -30,11 +32,23 @@ class PartitionKeysTest {
             SortKey sortKey = isNumber ? SortKey.of(Long.parseLong(given)) : SortKey.of(given);
 
             assertThat(keys.key(sortKey)).isEqualTo(bytes(cells[4]).toByteArray());
+            EntryKey listed = new EntryKey(bytes(cells[4]), Integer.parseInt(cells[0], 16));
+            assertThat(listed.partitionKey()).contains(bytes(cells[1]).toStringUtf8());
+            assertThat(listed.sortKey()).contains(sortKey);
             assertThat(sortKey).hasToString(given).returns(isNumber, SortKey::isNumber);
             assertThat(List.of(keys.cursor(sortKey, false), keys.cursor(sortKey, true)))
                     .containsExactly(cells[5], cells[6]);
             assertThat(List.of(keys.sortKeyIn(cells[5], false), keys.sortKeyIn(cells[6], true)))
                     .containsOnly(sortKey);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100%/a, 100%", "a%20b/a, a%20b", "a%2f/a, a%2f", "%2/F, %2", "%%2F/a, %/", "undivided%2F,"})
+    void aKeyThatNoHandleHasMadeKeepsItsOtherEscapeBytes(String key, String partitionKey) {
+        assertThat(new EntryKey(ByteString.copyFromUtf8(key), '/')
+                        .partitionKey()
+                        .orElse(null))
+                .isEqualTo(partitionKey);
     }
 }

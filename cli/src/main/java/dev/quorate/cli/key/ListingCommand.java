@@ -23,6 +23,8 @@ abstract class ListingCommand extends KeyCommand {
     @Option(names = "--limit", paramLabel = "NUMBER", description = "Stop after this many keys. Default: no limit.")
     private long limit = Long.MAX_VALUE;
 
+    final ListedKeys listedKeys = new ListedKeys();
+
     /** @param next the position behind this page; empty after the last one */
     record Page(List<ScanResponse.Entry> entries, ByteString next) {}
 
@@ -90,7 +92,7 @@ abstract class ListingCommand extends KeyCommand {
     }
 
     private JsonObject json(ScanResponse.Entry entry, List<Sibling> siblings) {
-        JsonObject json = new Key(entry.getKey()).json(entry.getBucket());
+        JsonObject json = listedKeys.json(entry.getBucket(), entry.getKey());
         if (!keysOnly) {
             json.add("siblings", Json.array(siblings, Siblings::json));
             if (entry.getPartial()) {

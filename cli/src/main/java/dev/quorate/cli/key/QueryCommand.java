@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
+import dev.quorate.proto.kv.v1.Topology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,7 +101,9 @@ public final class QueryCommand extends ListingCommand {
                         first.getAfter(),
                         last -> arguments(first, last),
                         terminal().err())) {
-            Levels.requireGroups(cluster.topology(), "query");
+            Topology topology = cluster.topology();
+            listedKeys.learn(topology);
+            Levels.requireGroups(topology, "query");
             list(
                     (last, mostKeys) -> {
                         QueryRequest next = first.toBuilder()

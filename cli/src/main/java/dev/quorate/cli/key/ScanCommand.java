@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Topology;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,9 +82,11 @@ public final class ScanCommand extends ListingCommand {
         try (ClusterConnection cluster = connect();
                 ScanPosition position =
                         new ScanPosition(arguments, resume, terminal().err())) {
-            Levels.requireLifecycle(cluster.topology(), "scan");
+            Topology topology = cluster.topology();
+            listedKeys.learn(topology);
+            Levels.requireLifecycle(topology, "scan");
             if (partition.isSet()) {
-                request.setPrefix(partition.prefix(cluster.topology(), bucket()));
+                request.setPrefix(partition.prefix(topology, bucket()));
             }
             list(
                     (token, mostKeys) -> {
@@ -91,6 +94,11 @@ public final class ScanCommand extends ListingCommand {
                                 .setPageSize(mostKeys)
                                 .build();
                         ScanResponse page = cluster.call(Effect.READS, stubs -> stubs.scan(next));
+                        if (allBuckets
+                                && !page.getEntriesList().stream()
+                                        .allMatch(entry -> listedKeys.knows(entry.getBucket()))) {
+                            listedKeys.learn(cluster.topology()); // A bucket was created during the scan.
+                        }
                         return new Page(page.getEntriesList(), page.getNextPageToken());
                     },
                     position);

@@ -22,6 +22,7 @@ import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.sdk.transport.FeedPosition;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -102,6 +103,7 @@ public final class WatchCommand extends KeyCommand {
                     "How often a request is repeated if nodes are busy or unreachable. Default: 12, which takes a minute.")
     private int retries = 12;
 
+    private final ListedKeys listedKeys = new ListedKeys();
     private List<String> missingNodes = List.of();
 
     private record Page(List<ScanResponse.Entry> entries, FeedPosition position, boolean complete) {}
@@ -119,9 +121,11 @@ public final class WatchCommand extends KeyCommand {
         ChangesRequest.Builder filters = filters();
         Pace pace = Pace.retrying(retries);
         try (ClusterConnection cluster = connect()) {
-            Levels.requireRunsAndChanges(cluster.topology(), "watch");
+            Topology topology = cluster.topology();
+            listedKeys.learn(topology);
+            Levels.requireRunsAndChanges(topology, "watch");
             if (partition.isSet()) {
-                filters.setPrefix(partition.prefix(cluster.topology(), bucket()));
+                filters.setPrefix(partition.prefix(topology, bucket()));
             }
         }
         try (CursorFile file = cursorFile == null
@@ -277,7 +281,7 @@ public final class WatchCommand extends KeyCommand {
     private String lines(ScanResponse.Entry entry) {
         List<Sibling> siblings = Siblings.ordered(entry.getSiblingsList());
         if (options().json()) {
-            JsonObject json = new Key(entry.getKey()).json(bucket());
+            JsonObject json = listedKeys.json(bucket(), entry.getKey());
             json.addProperty("found", !siblings.isEmpty());
             json.add("siblings", Json.array(siblings, Siblings::json));
             if (entry.getPartial()) {

@@ -35,12 +35,17 @@ public record Key(ByteString bytes) {
     public JsonObject json(String bucket) {
         JsonObject json = new JsonObject();
         json.addProperty("bucket", bucket);
-        if (bytes.isValidUtf8()) {
-            json.addProperty("key", bytes.toStringUtf8());
-        } else {
-            json.addProperty("keyBase64", base64());
-        }
+        addTo(json, "key");
         return json;
+    }
+
+    /** Bytes that are not UTF-8 get {@code Base64} appended to the name of the field. */
+    public void addTo(JsonObject json, String field) {
+        if (bytes.isValidUtf8()) {
+            json.addProperty(field, bytes.toStringUtf8());
+        } else {
+            json.addProperty(field + "Base64", base64());
+        }
     }
 
     public String base64() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of the keys that the handle of a partition key makes, which {@code kvctl import} makes too. docs/internals/groups.md has the format, which never
@@ -11,6 +12,7 @@ import java.util.HexFormat;
  */
 public final class PartitionFormat {
     private static final int DIGITS = 20;
+    private static final int ESCAPE_BYTES = 3;
     private static final String HIGHEST_NUMBER = "0" + Long.MAX_VALUE;
     private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
 
@@ -37,6 +39,31 @@ public final class PartitionFormat {
         }
         prefix.write(separator);
         return prefix.toByteString();
+    }
+
+    /** A key divided at its first separator, with the partition key as a handle takes it. */
+    public record Parts(ByteString partitionKey, ByteString storedSortKey) {}
+
+    /** Null if the key lacks the separator. In a key that no handle has made, an escape byte may begin no escape, and then stands for itself. */
+    public static @Nullable Parts divide(ByteString key, byte separator) {
+        ByteString.Output name = ByteString.newOutput(key.size());
+        int at = 0;
+        while (at < key.size()) {
+            byte each = key.byteAt(at);
+            if (each == separator) {
+                return new Parts(name.toByteString(), key.substring(at + 1));
+            }
+            boolean mayEscape = each == escape(separator);
+            boolean isSeparator = mayEscape && key.substring(at).startsWith(escaped(separator, separator));
+            boolean isEscape = mayEscape && key.substring(at).startsWith(escaped(each, separator));
+            name.write(isSeparator ? separator : each);
+            at += isSeparator || isEscape ? ESCAPE_BYTES : 1;
+        }
+        return null;
+    }
+
+    private static ByteString escaped(byte special, byte separator) {
+        return prefix(ByteString.copyFrom(new byte[] {special}), separator).substring(0, ESCAPE_BYTES);
     }
 
     /** @param number is not negative */
