@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -65,6 +66,7 @@ public final class RequestDecoder {
 
     private final SizeLimit limit;
     private final LongPredicate reserve;
+    private final Consumer<Bytes> skippedNames;
     private byte[] line = new byte[LONGEST_LINE];
     private int lineLength;
     private Stage stage = Stage.COUNT;
@@ -76,8 +78,12 @@ public final class RequestDecoder {
     private long wireBytes;
     private boolean skipping;
 
-    /** @param reserve is asked for the memory of each argument, in bytes, before that is allocated */
-    public RequestDecoder(SizeLimit limit, LongPredicate reserve) {
+    /**
+     * @param reserve is asked for the memory of each argument, in bytes, before that is allocated
+     * @param skippedNames gets the name of each skipped command before the next request, unless it is longer than any command's
+     */
+    public RequestDecoder(SizeLimit limit, LongPredicate reserve, Consumer<Bytes> skippedNames) {
+        this.skippedNames = skippedNames;
         this.limit = limit;
         this.reserve = reserve;
     }
@@ -105,6 +111,9 @@ public final class RequestDecoder {
 
     /** Drops the request that is being read, and skips its remaining bytes. No event follows for it. */
     public void skipRequest() {
+        if (!arguments.isEmpty()) {
+            skippedNames.accept(arguments.get(0));
+        }
         skipping = true;
         arguments = List.of();
         argument = Bytes.EMPTY.array();
@@ -203,6 +212,8 @@ public final class RequestDecoder {
                 return Wait.FOR_MEMORY;
             }
             argument = new byte[bytesLeft];
+        } else if (argumentsLeft == argumentCount && bytesLeft <= LONGEST_LINE) {
+            argument = new byte[bytesLeft];
         }
         stage = Stage.CONTENT;
         return null;
@@ -210,7 +221,7 @@ public final class RequestDecoder {
 
     private @Nullable Event content(ByteBuffer input) {
         int count = Math.min(bytesLeft, input.remaining());
-        if (skipping) {
+        if (argument.length == 0) {
             input.position(input.position() + count);
         } else {
             input.get(argument, argument.length - bytesLeft, count);
@@ -229,6 +240,10 @@ public final class RequestDecoder {
 
     private @Nullable Event endOfArgument(byte next) {
         Event malformed = expect('\n', next, --argumentsLeft == 0 ? Stage.COUNT : Stage.LENGTH);
+        if (skipping && argument.length > 0) {
+            skippedNames.accept(Bytes.wrap(argument));
+            argument = Bytes.EMPTY.array();
+        }
         if (malformed != null || skipping) {
             return malformed;
         }

@@ -47,6 +47,10 @@ final class Handshake {
         return protocol;
     }
 
+    boolean isAsNew() {
+        return protocol == Protocol.RESP2 && (passwords == null || !authenticated);
+    }
+
     void requirePassword(String text) {
         if (!authenticated) {
             throw new Refusal(Refusal.Kind.NO_PASSWORD, "a command before AUTH", text);

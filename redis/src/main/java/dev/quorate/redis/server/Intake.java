@@ -64,7 +64,7 @@ final class Intake {
         this.session = session;
         this.pipeline = pipeline;
         this.wake = wake;
-        this.decoder = new RequestDecoder(services.settings().sizeLimit(), this::reserve);
+        this.decoder = new RequestDecoder(services.settings().sizeLimit(), this::reserve, session::skipped);
     }
 
     void add(ByteBuf bytes) {

@@ -26,6 +26,7 @@ final class Session {
 
     private final Services services;
     private final Handshake handshake;
+    private final RefusedChanges refusedChanges = new RefusedChanges();
     private int database;
     private @Nullable Transaction transaction;
     private boolean hasQuit;
@@ -43,6 +44,7 @@ final class Session {
         return handshake.isAuthenticated();
     }
 
+    /** After QUIT, or a refusal that the connection cannot survive. */
     boolean hasQuit() {
         return hasQuit;
     }
@@ -77,8 +79,18 @@ final class Session {
         } catch (CommandError error) {
             return fail(error.reply());
         } catch (Refusal refusal) {
+            hasQuit |= refusedChanges.note(request.arguments(), database, isAsNew());
             return refuse(refusal);
         }
+    }
+
+    /** The decoder has dropped a command with this name. */
+    void skipped(Bytes name) {
+        refusedChanges.noteSkipped(name);
+    }
+
+    private boolean isAsNew() {
+        return database == 0 && transaction == null && handshake.isAsNew();
     }
 
     Job refuse(Refusal refusal) {
@@ -109,7 +121,10 @@ final class Session {
         }
         List<Bytes> arguments = request.subList(1, request.size());
         return switch (command) {
-            case SCAN -> services.scans().scan(database, ScanQuery.of(request));
+            case SCAN -> {
+                refusedChanges.requireUsableKeys();
+                yield services.scans().scan(database, ScanQuery.of(request));
+            }
             case KEYS, FLUSHDB, FLUSHALL -> onAllKeys(command, arguments);
             case MULTI -> {
                 transaction = new Transaction(services.settings().sizeLimit());
@@ -138,7 +153,8 @@ final class Session {
         }
         if (command == Command.EXEC || command == Command.DISCARD) {
             transaction = null;
-            return command == Command.EXEC ? execute(open) : Job.of(Reply.OK);
+            boolean watched = refusedChanges.endTransaction();
+            return command == Command.EXEC ? execute(open, watched) : Job.of(Reply.OK);
         }
         if (!hasPlan(command)) {
             throw new Refusal(
@@ -150,13 +166,21 @@ final class Session {
         return Job.of(QUEUED);
     }
 
-    private Job execute(Transaction ended) {
+    private Job execute(Transaction ended, boolean watched) {
         Refusal cause = ended.cause();
         if (cause != null) {
             throw cause;
         }
         if (ended.isAborted()) {
             throw new CommandError("EXECABORT Transaction discarded because of previous errors.");
+        }
+        if (watched) {
+            // Not the nil of a changed key, after which clients try again without end.
+            throw new Refusal(
+                    Refusal.Kind.UNSUPPORTED,
+                    "EXEC after a refused WATCH",
+                    "the transaction depends on a WATCH, which the Quorate gateway does not serve;"
+                            + " nothing was written. Compare and write in one script instead");
         }
         List<Plan> plans = ended.queued().stream()
                 .map(queued -> plan(queued.command(), queued.request()))
@@ -177,6 +201,12 @@ final class Session {
     }
 
     private Job jobOf(Command command, Plan plan) {
+        for (Plan.Part part : plan.parts()) {
+            if (part.key() != null) {
+                refusedChanges.requireUsableKeys();
+                break;
+            }
+        }
         Job job = new PlanJob(services.steps(), database, plan);
         if (job.tasks() > 1) {
             requireIndependentKeys(command, "has " + job.tasks() + " keys");
@@ -185,6 +215,7 @@ final class Session {
     }
 
     private Job onAllKeys(Command command, List<Bytes> arguments) {
+        refusedChanges.requireUsableKeys();
         requireIndependentKeys(command, "uses all keys");
         if (command == Command.KEYS) {
             return services.scans().keys(database, new Glob(arguments.get(0)));
@@ -234,6 +265,7 @@ final class Session {
                     Refusal.Kind.UNSUPPORTED, "SELECT of a database without a --bucket", "DB index is out of range");
         }
         database = (int) wanted;
+        refusedChanges.selected();
         return Reply.OK;
     }
 }

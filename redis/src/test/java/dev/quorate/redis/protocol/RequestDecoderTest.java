@@ -23,7 +23,7 @@ class RequestDecoderTest {
     private static final Request PINGED = new Request(Wire.request("PING"), PING.length());
 
     static List<Event> decode(byte[] input, int pieceBytes, boolean authenticated) {
-        RequestDecoder decoder = new RequestDecoder(SizeLimit.ORDINARY, bytes -> true);
+        RequestDecoder decoder = new RequestDecoder(SizeLimit.ORDINARY, bytes -> true, name -> {});
         List<Event> events = new ArrayList<>();
         for (int start = 0; start < input.length; start += pieceBytes) {
             ByteBuffer piece = ByteBuffer.wrap(input, start, Math.min(pieceBytes, input.length - start));
@@ -124,7 +124,7 @@ class RequestDecoderTest {
     @Test
     void aRequestWithoutMemoryWaitsOrIsSkipped() {
         AtomicBoolean room = new AtomicBoolean();
-        RequestDecoder decoder = new RequestDecoder(SizeLimit.ORDINARY, bytes -> room.get());
+        RequestDecoder decoder = new RequestDecoder(SizeLimit.ORDINARY, bytes -> room.get(), name -> {});
         ByteBuffer input = ByteBuffer.wrap((Wire.encoded(Wire.request("GET a")) + PING).getBytes(ISO_8859_1));
 
         assertThat(decoder.next(input, true)).isEqualTo(Wait.FOR_MEMORY);

@@ -29,7 +29,7 @@ class GatewaySecurityTest {
     void eitherPasswordOpensAConnection() throws IOException {
         gateway.passwords = new Passwords("former\r\nnext\n\n".getBytes(UTF_8));
         RespClient client = gateway.client();
-        for (String line : List.of("GET k", "PING", "MULTI", "INFO", "SELECT 1", "EVAL x 0", "HELLO 3")) {
+        for (String line : List.of("GET k", "PING", "MULTI", "INFO", "SELECT 0", "EVAL x 0", "HELLO 3")) {
             assertThat(client.call(line)).startsWith("-NOAUTH");
         }
         for (String line : List.of("AUTH forme", "AUTH ", "AUTH admin next", "HELLO 3 AUTH default guess")) {

@@ -95,7 +95,7 @@ class GatewayTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"WATCH k", "SELECT 1", "SCAN 0", "GET"})
+    @ValueSource(strings = {"WATCH k", "SELECT 0", "SCAN 0", "GET"})
     void aCommandThatCannotBeQueuedDiscardsTheTransaction(String line) throws IOException {
         RespClient client = gateway.client();
         client.send("MULTI", "SET k 1", line, "INCR k", "EXEC", "GET k");

@@ -248,7 +248,8 @@ final class RandomCommands {
             case "millis" -> time(1000 * life(), "9223372036854775807");
             case "second" -> time(moment(), "1");
             case "milli" -> time(1000 * moment(), "1");
-            case "database" -> any("0", "1", "2", "-1", "x");
+            // After a database that it lacks, the gateway differs on purpose: see IgnoredRefusalsTest.
+            case "database" -> any("0", "1", "-1", "x");
             case "type" -> any("string", "HASH", "list", "zset", "set");
             case "mode" -> any("sync", "ASYNC", "x", "sync x");
             case "pattern" ->
