@@ -40,17 +40,14 @@ public interface Codec<T> {
      * JSON, written and read by Jackson 3, which the program adds to its own dependencies. Unknown properties are ignored, and missing ones are null or zero. For a
      * generic type or a mapper of your own, use {@link #of}.
      *
-     * @throws IllegalStateException if {@code tools.jackson.core:jackson-databind} is not on the class path
+     * @throws IllegalStateException if {@code tools.jackson.core:jackson-databind} is not on the class path, or has too old a {@code jackson-annotations} beside it
      */
     static <T> Codec<T> json(Class<T> type) {
         requireNonNull(type, "type");
         try {
             return JacksonCodecs.of(type);
-        } catch (NoClassDefFoundError missing) {
-            throw new IllegalStateException(
-                    "Codec.json needs Jackson 3: add the dependency tools.jackson.core:jackson-databind,"
-                            + " or pass another JSON library to Codec.of",
-                    missing);
+        } catch (LinkageError unusable) {
+            throw JacksonLibraries.explain(unusable);
         }
     }
 

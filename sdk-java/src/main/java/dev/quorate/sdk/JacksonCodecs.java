@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import java.util.function.Supplier;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -13,6 +14,20 @@ final class JacksonCodecs {
     private JacksonCodecs() {}
 
     static <T> Codec<T> of(Class<T> type) {
-        return Codec.of(MAPPER::writeValueAsBytes, bytes -> MAPPER.readValue(bytes, type));
+        return Codec.of(
+                value -> linked(() -> MAPPER.writeValueAsBytes(value)),
+                bytes -> linked(() -> MAPPER.readValue(bytes, type)));
+    }
+
+    /** Jackson uses some annotations only when it meets a type. An error would pass the handlers of a failed codec. */
+    private static <A> A linked(Supplier<A> conversion) {
+        try {
+            return conversion.get();
+        } catch (LinkageError unusable) {
+            if (JacksonLibraries.areBlamedBy(unusable)) {
+                throw JacksonLibraries.explain(unusable);
+            }
+            throw unusable;
+        }
     }
 }
