@@ -1,5 +1,7 @@
 """Checks what docs/develop/recipes.md says of its programs. RecipesIT makes the module `recipes` of that page."""
 
+import subprocess
+import sys
 import threading
 import time
 import unittest
@@ -57,6 +59,26 @@ class RecipesTest(unittest.TestCase):
         at_once(8, lambda _: recipes.once("order 1", pay))
         self.assertEqual(recipes.once("order 1", pay), "paid")
         self.assertEqual(answers_meanwhile, [None])
+
+    def test_another_worker_takes_over_from_a_dead_one(self) -> None:
+        worker = "import os, recipes; recipes.once('order 2', lambda: os._exit(7), takeover=6)"
+        self.assertEqual(subprocess.run([sys.executable, "-c", worker], check=False).returncode, 7)
+        self.eventually(lambda: recipes.once("order 2", lambda: "paid") == "paid")
+
+    def test_a_failure_of_the_work_or_of_its_put_frees_the_claim(self) -> None:
+        self.assertRaises(OSError, recipes.once, "order 3", mock.Mock(side_effect=OSError))
+        with mock.patch.object(type(recipes.atomic), "put", side_effect=TimeoutError):
+            self.assertRaises(TimeoutError, recipes.once, "order 3", lambda: "lost")
+        self.assertEqual(recipes.once("order 3", lambda: ""), "")
+        self.assertEqual(recipes.once("order 3", self.fail), "")
+
+    def test_a_stalled_worker_returns_the_result_of_its_successor(self) -> None:
+        def stall() -> str:
+            recipes.atomic.delete("claim/order 4")
+            self.assertEqual(recipes.once("order 4", lambda: "new"), "new")
+            return "stale"
+
+        self.assertEqual([recipes.once("order 4", stall), recipes.once("order 4", self.fail)], ["new", "new"])
 
     def test_five_of_twenty_requests_pass(self) -> None:
         self.assertEqual(sum(at_once(20, lambda _: recipes.allowed("alice"))), 5)

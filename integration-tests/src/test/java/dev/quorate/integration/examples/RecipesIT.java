@@ -9,9 +9,7 @@ import dev.quorate.integration.sdk.PythonEnvironment;
 import dev.quorate.integration.sdk.Sdk;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,19 +26,15 @@ final class RecipesIT {
     void everyRecipeDoesWhatItsPageSays(@TempDir Path work) throws Exception {
         Path shop = work.resolve("shop");
         PythonEnvironment.withSdk(shop);
-        String page = Files.readString(Sdk.REPOSITORY.resolve("docs/develop/recipes.md"));
         try (Cluster cluster =
                 Cluster.start(work.resolve("cluster"), ClusterPlan.of(1, 138).inThisJvm())) {
-            found("(?m)^    kvctl (.*)", page).forEach(command -> cluster.administer(command.split(" ", -1)));
+            RecipesPage.commands().forEach(cluster::administer);
             String settings = "'%s', ca='%s', token='%s', timeout=30"
                     .formatted(
                             cluster.node(1).clientAddress(),
                             cluster.operator().publicAuthority(),
                             cluster.operator().token());
-            String module =
-                    String.join("\n", found("(?s)```python\n(.*?)```", page)).replace("\"127.0.0.1:7400\"", settings);
-            assertThat(module).contains(settings);
-            Files.writeString(shop.resolve("recipes.py"), module);
+            Files.writeString(shop.resolve("recipes.py"), RecipesPage.module(settings));
             Files.copy(
                     Sdk.REPOSITORY.resolve("integration-tests/src/test/python/test_recipes.py"),
                     shop.resolve("test_recipes.py"));
@@ -49,13 +43,5 @@ final class RecipesIT {
                             .said())
                     .containsPattern("Ran [1-9]\\d+ tests");
         }
-    }
-
-    private static List<String> found(String pattern, String page) {
-        return Pattern.compile(pattern)
-                .matcher(page)
-                .results()
-                .map(match -> match.group(1))
-                .toList();
     }
 }
