@@ -60,7 +60,7 @@ final class PolyglotIT {
     private static final String GO_IMPORTS = Stream.of(
                     "grpc", "grpc/backoff", "grpc/keepalive", "grpc/resolver", "grpc/resolver/manual")
             .map(name -> "\t\"google.golang.org/" + name + "\"\n")
-            .collect(Collectors.joining());
+            .collect(Collectors.joining("", "\t\"os\"\n", "\t_ \"google.golang.org/grpc/health\"\n"));
 
     @TempDir
     private static Path folder;
@@ -166,6 +166,7 @@ final class PolyglotIT {
                             "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(settings.group(1)))
                     .replace("\t\"google.golang.org/grpc\"\n", GO_IMPORTS);
             Files.writeString(work.resolve(file), patient);
+            StubClient.saveServiceConfig(work);
             assertGreets(lastCommand, work);
         }
         if (language.equals("TypeScript")) {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * The node's state in gRPC's health service, the same on all its ports. Load balancers ask for the usual names, which say whether the node serves.
  * {@link #READY} also requires that the node listens on all its ports, answers reads of all its slots, and is no voter that is still recovering its votes. A rolling restart waits for that before it stops the next node,
  * since too few replicas or voters may be left otherwise. A node that is not ready still takes writes and coordinates reads, so load balancers must not ask for {@link #READY}.
+ * Clients that spread their calls over the nodes watch {@link Listening#FIT}.
  */
 final class NodeHealth {
     static final String READY = Listening.READY;
@@ -35,6 +36,8 @@ final class NodeHealth {
     /** A node recovers one slot after the other. This is the longest delay before its new state is reported. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
+    private record State(boolean serving, boolean ready, boolean fit) {}
+
     // By loop, since each writes to the calls that watch there.
     private final List<HealthStatusManager> statuses;
     private final Loops loops;
@@ -42,8 +45,7 @@ final class NodeHealth {
     private final BooleanSupplier serves;
     private boolean portsAreOpen;
     private boolean answersAllReads;
-    private boolean saidServing;
-    private boolean saidReady;
+    private State published = new State(/* serving= */ false, /* ready= */ false, /* fit= */ false);
     private boolean stopping;
 
     /** The state is NOT_SERVING until {@link #start}. All other methods but {@link #service} are called on the first loop. */
@@ -53,7 +55,7 @@ final class NodeHealth {
         this.serves = serves;
         this.statuses =
                 Stream.generate(HealthStatusManager::new).limit(loops.count()).toList();
-        statuses.forEach(each -> say(each, false, false));
+        statuses.forEach(each -> say(each, published));
     }
 
     /** The state of {@link #READY}, for probes on the monitoring port. */
@@ -67,7 +69,9 @@ final class NodeHealth {
 
     /** Whether a load balancer should prefer this node. A limp changes no other state, because the last node that is left must still get calls. */
     boolean isFit() {
-        return isServing() && core.shard().fitness().isFit();
+        // The share answers this on a healthy node, without a report on its peers.
+        return isServing()
+                && (core.shard().monitor().share() > 0 || core.shard().fitness().isFit());
     }
 
     BindableService service(int loop) {
@@ -85,36 +89,37 @@ final class NodeHealth {
     CompletionStage<Void> portsOpened() {
         portsAreOpen = true;
         CompletableFuture<Void> said = new CompletableFuture<>();
-        publish(serves.getAsBoolean(), isReady(), () -> said.complete(null));
+        publish(() -> said.complete(null));
         return said;
     }
 
     private void look(Runnable then) {
         core.ask(shard -> shard.replica().recovering().count() == 0, readable -> {
             answersAllReads = !readable.contains(false);
-            publish(serves.getAsBoolean(), isReady(), then);
+            publish(then);
             var unused = core.shard().replica().node().loop().after(LOOK_AGAIN, () -> look(() -> {}));
         });
     }
 
-    private void publish(boolean serving, boolean ready, Runnable then) {
-        if (stopping || serving == saidServing && ready == saidReady) {
+    private void publish(Runnable then) {
+        State state = new State(isServing(), isReady(), isFit());
+        if (stopping || state.equals(published)) {
             then.run();
             return;
         }
-        saidServing = serving;
-        saidReady = ready;
+        published = state;
         loops.ask(
                 loop -> {
-                    say(statuses.get(loop), serving, ready);
+                    say(statuses.get(loop), state);
                     return true;
                 },
                 all -> then.run());
     }
 
-    private static void say(HealthStatusManager status, boolean serving, boolean ready) {
-        SERVICES.forEach(name -> status.setStatus(name, statusOf(serving)));
-        status.setStatus(READY, statusOf(ready));
+    private static void say(HealthStatusManager status, State state) {
+        SERVICES.forEach(name -> status.setStatus(name, statusOf(state.serving())));
+        status.setStatus(READY, statusOf(state.ready()));
+        status.setStatus(Listening.FIT, statusOf(state.fit()));
     }
 
     private static ServingStatus statusOf(boolean yes) {

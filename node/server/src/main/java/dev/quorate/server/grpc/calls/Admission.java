@@ -54,7 +54,7 @@ public final class Admission implements ServerInterceptor {
     private static final Metadata.Key<String> TRACEPARENT =
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final Set<String> WRITES = Set.of(
+    static final Set<String> WRITES = Set.of(
             KvServiceGrpc.getPutMethod().getFullMethodName(),
             KvServiceGrpc.getDeleteMethod().getFullMethodName(),
             KvServiceGrpc.getIncrementMethod().getFullMethodName(),

@@ -15,6 +15,9 @@ public final class Listening {
     /** The name in the health service that also requires answers to reads of all slots. */
     public static final String READY = "quorate.ready";
 
+    /** The name in the health service that fails while the node limps or is cut off, and another seems fit. */
+    public static final String FIT = "quorate.fit";
+
     private Listening() {}
 
     /** Its calls run on the event loop. */

@@ -152,6 +152,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
                     StatusMapping.invalidRequest("message", String.valueOf(status.getDescription())));
             super.close(why.getStatus(), trailersOf(why));
         } else {
+            RetryPushback.addTo(trailers, getMethodDescriptor(), status);
             super.close(status, trailers);
         }
     }

@@ -8,6 +8,7 @@ import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.Listening;
 import dev.quorate.server.grpc.calls.PeerPortGuard;
+import dev.quorate.server.grpc.calls.RetryPushback;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.Port;
 import dev.quorate.server.tls.TransportSecurity;
@@ -62,8 +63,11 @@ final class WaitingListeners {
         this.loop = loop;
         this.security = security;
         this.guard = guard;
-        for (String name :
-                List.of(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, KvServiceGrpc.SERVICE_NAME, Listening.READY)) {
+        for (String name : List.of(
+                HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
+                KvServiceGrpc.SERVICE_NAME,
+                Listening.READY,
+                Listening.FIT)) {
             health.setStatus(name, ServingStatus.NOT_SERVING);
         }
         try {
@@ -109,7 +113,9 @@ final class WaitingListeners {
 
     private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call) {
         StatusRuntimeException refusal = StatusMapping.exception(StatusMapping.notFounded());
-        call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
+        Metadata trailers = Objects.requireNonNull(refusal.getTrailers());
+        RetryPushback.addTo(trailers, call.getMethodDescriptor(), refusal.getStatus());
+        call.close(refusal.getStatus(), trailers);
         return new ServerCall.Listener<>() {};
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
 import dev.quorate.server.grpc.calls.ClientConnection;
+import dev.quorate.server.grpc.calls.RetryPushback;
 import dev.quorate.server.grpc.wire.WireMessage;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -12,8 +13,10 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Writes the answers of the {@link UnaryShortcut} to one connection, as gRPC's protocol says. Confined to the event loop. */
 final class AnswerWriter {
@@ -100,10 +103,8 @@ final class AnswerWriter {
         }
     }
 
-    static Http2Headers headersOf(Status failure) {
-        return ReadOnlyHttp2Headers.serverHeaders(
-                false,
-                HTTP_OK,
+    static Http2Headers headersOf(Status failure, boolean forbidsRetry) {
+        List<AsciiString> headers = new ArrayList<>(List.of(
                 CONTENT_TYPE,
                 GRPC,
                 STATUS,
@@ -111,7 +112,12 @@ final class AnswerWriter {
                 MESSAGE,
                 percentEncoded(failure.getMessage()),
                 DETAILS,
-                new AsciiString(Base64.getEncoder().withoutPadding().encode(failure.toByteArray()), false));
+                new AsciiString(Base64.getEncoder().withoutPadding().encode(failure.toByteArray()), false)));
+        if (forbidsRetry && RetryPushback.invitesRetry(failure.getCode())) {
+            headers.add(AsciiString.of(RetryPushback.TRAILER.name()));
+            headers.add(AsciiString.of(RetryPushback.NEVER));
+        }
+        return ReadOnlyHttp2Headers.serverHeaders(false, HTTP_OK, headers.toArray(AsciiString[]::new));
     }
 
     private static AsciiString percentEncoded(String message) {

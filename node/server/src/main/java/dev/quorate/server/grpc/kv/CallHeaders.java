@@ -45,6 +45,10 @@ record CallHeaders(
             this.path = "/" + method.getFullMethodName();
         }
 
+        boolean writes() {
+            return this == PUT || this == DELETE;
+        }
+
         /** Null for all other methods. */
         static @Nullable UnaryMethod of(Http2Headers headers) {
             // The codec's table of recent headers keeps this text, so nothing is decoded.

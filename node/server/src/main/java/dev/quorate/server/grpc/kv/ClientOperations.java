@@ -40,6 +40,11 @@ public final class ClientOperations {
         void answered(A answer);
 
         void failed(Status status);
+
+        /** A failure that is known to have written nothing. */
+        default void refused(Status status) {
+            failed(status);
+        }
     }
 
     private enum OperationKind {
@@ -298,6 +303,15 @@ public final class ClientOperations {
         return refuses;
     }
 
+    /** Whether the request would do less if gRPC repeated it after a refusal. */
+    boolean retryWouldSpoil(KeyRequest request) {
+        if (request instanceof WriteFields fields && fields.decoded() instanceof Result.Answered<ClientWrite> write) {
+            Bucket bucket = shard.replica().keyspace().bucket(write.answer().bucket());
+            return bucket == null || !KvCodec.survivesRepetition(write.answer(), bucket.type());
+        }
+        return false;
+    }
+
     /** Null if the request is invalid, which the recipient then knows. */
     private <Q> @Nullable Q valid(Result<Q> request, Recipient<?> recipient) {
         if (request instanceof Result.Answered<Q> decoded) {
@@ -324,7 +338,11 @@ public final class ClientOperations {
             overloaded.increment();
         }
         failures.increment();
-        recipient.failed(status);
+        if (failure.kind().nothingWritten()) {
+            recipient.refused(status);
+        } else {
+            recipient.failed(status);
+        }
     }
 
     /** An attempt can miss its window on an idle node too, so that must raise no alert and add no node. */

@@ -128,6 +128,17 @@ public final class KvCodec {
         return Result.of(write.inLaterAttempt());
     }
 
+    /** Whether the write has its whole effect also if the only attempt that is applied is {@link #repeated}. */
+    static boolean survivesRepetition(ClientWrite write, BucketType type) {
+        boolean hasContext = !write.contextToken().isEmpty() && !write.carried();
+        return switch (type) {
+            case SIBLINGS -> hasContext && !write.ifAbsent() && !write.ifCurrent();
+            case LATEST, SET -> hasContext || write.value() != null;
+            case LINEARIZABLE -> hasContext || write.ifAbsent();
+            case COUNTER -> false;
+        };
+    }
+
     /** The type siblings is left unspecified, so that such a bucket has the same description in every release, and in its backups. */
     public static dev.quorate.proto.kv.v1.BucketType type(Bucket bucket) {
         return bucket.type() == BucketType.SIBLINGS

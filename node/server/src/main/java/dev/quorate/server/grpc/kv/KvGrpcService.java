@@ -14,6 +14,7 @@ import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
+import dev.quorate.server.grpc.calls.RetryPushback;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
 import dev.quorate.server.grpc.wire.FieldReader;
 import dev.quorate.server.grpc.wire.FieldWriter;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -121,7 +123,7 @@ public final class KvGrpcService implements BindableService {
                         request,
                         timeLeft(),
                         request.size(),
-                        new UnaryCall<>(observer, kind.answer))));
+                        new UnaryCall<>(observer, kind.answer, () -> operations.retryWouldSpoil(request)))));
     }
 
     /** The request of a page keeps its generated class. */
@@ -260,8 +262,14 @@ public final class KvGrpcService implements BindableService {
     }
 
     /** Takes the outcome of a call with one answer. */
-    private record UnaryCall<A>(StreamObserver<WireMessage> observer, FieldWriter.Layout<A> layout)
+    private record UnaryCall<A>(
+            StreamObserver<WireMessage> observer, FieldWriter.Layout<A> layout, BooleanSupplier retryWouldSpoil)
             implements ClientOperations.Recipient<A> {
+        /** For a read. */
+        UnaryCall(StreamObserver<WireMessage> observer, FieldWriter.Layout<A> layout) {
+            this(observer, layout, () -> false);
+        }
+
         @Override
         public void answered(A answer) {
             WireMessage message = WireMessage.of(answer, layout);
@@ -273,6 +281,15 @@ public final class KvGrpcService implements BindableService {
         @Override
         public void failed(Status status) {
             Answers.fail(observer, status);
+        }
+
+        @Override
+        public void refused(Status status) {
+            if (retryWouldSpoil.getAsBoolean()) {
+                failed(status);
+            } else {
+                observer.onError(RetryPushback.waived(status));
+            }
         }
     }
 }

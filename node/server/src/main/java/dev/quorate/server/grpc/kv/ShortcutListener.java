@@ -95,7 +95,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             shortcut.passedOn.increment();
             return false;
         }
-        if (!refuses(stream.id(), shortcut.admission.refusalOfCall(client))) {
+        if (!refuses(stream.id(), method, shortcut.admission.refusalOfCall(client))) {
             stream.setProperty(
                     held,
                     new HeldCall(
@@ -147,16 +147,16 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         }
     }
 
-    private boolean refuses(int streamId, @Nullable StatusRuntimeException refusal) {
+    private boolean refuses(int streamId, UnaryMethod method, @Nullable StatusRuntimeException refusal) {
         if (refusal != null) {
-            writer.end(streamId, shortcut.headersOf(refusal));
+            writer.end(streamId, shortcut.headersOf(refusal, method.writes()));
         }
         return refusal != null;
     }
 
     /** Returns false if the message is not valid. */
     private boolean serves(int streamId, HeldCall call, ByteBuf data) {
-        if (refuses(streamId, shortcut.admission.refusalAtQueue(client))) {
+        if (refuses(streamId, call.plain.method(), shortcut.admission.refusalAtQueue(client))) {
             return true;
         }
         int size = data.readableBytes() - AnswerWriter.PREFIX_BYTES;
@@ -181,14 +181,15 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             case QUERY -> {
                 QueryRequest query = QueryRequest.parser().parseFrom(shortcut.scratch, 0, size);
                 yield (call, left) -> shortcut.operations.query(
-                        call.caller, KvCodec.query(query), left, size, call.answering(AnswerLayouts::query));
+                        call.caller, KvCodec.query(query), left, size, call.answering(AnswerLayouts::query, null));
             }
         };
     }
 
     private ParsedRequest parse(KeyCall kind, int size) throws InvalidProtocolBufferException {
         KeyRequest request = FieldReader.decode(shortcut.scratch, size, KeyRequest.decoder(kind));
-        return (call, left) -> shortcut.operations.start(call.caller, request, left, size, call.answering(kind.answer));
+        return (call, left) ->
+                shortcut.operations.start(call.caller, request, left, size, call.answering(kind.answer, request));
     }
 
     private @Nullable Duration timeLeft(HeldCall call) {
@@ -255,10 +256,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
         @Override
         public long writeUnreadSinceNanos() {
-            return switch (method) {
-                case PUT, DELETE -> unreadSinceNanos;
-                case GET, QUERY -> Standstill.NONE;
-            };
+            return method.writes() ? unreadSinceNanos : Standstill.NONE;
         }
 
         @Override
@@ -270,7 +268,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         public void startNext(@Nullable Duration left) {
             ParsedRequest parsed = Objects.requireNonNull(request);
             leaveQueue();
-            if (refuses(streamId, shortcut.admission.refusalOfCall(client))) {
+            if (refuses(streamId, method, shortcut.admission.refusalOfCall(client))) {
                 return;
             }
             try {
@@ -279,14 +277,15 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
                 // Otherwise the client would wait for its deadline.
                 writer.end(
                         streamId,
-                        AnswerWriter.headersOf(shortcut.context.defects().report("unary call", defect)));
+                        AnswerWriter.headersOf(
+                                shortcut.context.defects().report("unary call", defect), method.writes()));
             }
         }
 
         @Override
         public void refuseNext() {
             leaveQueue();
-            refuses(streamId, shortcut.admission.callWaitedTooLong(client));
+            refuses(streamId, method, shortcut.admission.callWaitedTooLong(client));
         }
 
         private void leaveQueue() {
@@ -294,7 +293,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             shortcut.admission.leftQueue(client, size);
         }
 
-        private <A> ClientOperations.Recipient<A> answering(FieldWriter.Layout<A> layout) {
+        private <A> ClientOperations.Recipient<A> answering(FieldWriter.Layout<A> layout, @Nullable KeyRequest asked) {
             return new ClientOperations.Recipient<>() {
                 @Override
                 public void answered(A answer) {
@@ -303,7 +302,13 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
                 @Override
                 public void failed(Status status) {
-                    writer.end(streamId, AnswerWriter.headersOf(status));
+                    writer.end(streamId, AnswerWriter.headersOf(status, method.writes()));
+                }
+
+                @Override
+                public void refused(Status status) {
+                    boolean forbidsRetry = asked != null && shortcut.operations.retryWouldSpoil(asked);
+                    writer.end(streamId, AnswerWriter.headersOf(status, forbidsRetry));
                 }
             };
         }

@@ -37,7 +37,9 @@ public final class UnaryShortcut extends ServerTransportFilter {
     final byte[] scratch = new byte[FRAME_BYTES];
 
     /** For the few constant refusals of {@link Admission}. */
-    private final IdentityHashMap<StatusRuntimeException, Http2Headers> refusals = new IdentityHashMap<>();
+    private final IdentityHashMap<StatusRuntimeException, Http2Headers> refusedReads = new IdentityHashMap<>();
+
+    private final IdentityHashMap<StatusRuntimeException, Http2Headers> refusedWrites = new IdentityHashMap<>();
 
     public UnaryShortcut(ClientOperations operations, Admission admission, ServerContext context, String clusterId) {
         this.operations = operations;
@@ -62,8 +64,11 @@ public final class UnaryShortcut extends ServerTransportFilter {
         return transport;
     }
 
-    Http2Headers headersOf(StatusRuntimeException refusal) {
-        return refusals.computeIfAbsent(
-                refusal, known -> AnswerWriter.headersOf(Objects.requireNonNull(StatusProto.fromThrowable(known))));
+    Http2Headers headersOf(StatusRuntimeException refusal, boolean ofWrite) {
+        return (ofWrite ? refusedWrites : refusedReads)
+                .computeIfAbsent(
+                        refusal,
+                        known -> AnswerWriter.headersOf(
+                                Objects.requireNonNull(StatusProto.fromThrowable(known)), ofWrite));
     }
 }

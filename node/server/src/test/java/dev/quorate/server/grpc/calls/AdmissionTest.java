@@ -17,8 +17,10 @@ import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.testing.Patience;
@@ -105,6 +107,24 @@ class AdmissionTest {
                         () -> kv.multiGet(MultiGetRequest.getDefaultInstance()).hasNext())
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("RESOURCE_EXHAUSTED");
+    }
+
+    @Test
+    void onlyAWriteThatIsRefusedUnreadForbidsGrpcToRepeatIt() {
+        KvServiceGrpc.KvServiceBlockingStub kv = KvServiceGrpc.newBlockingStub(channel);
+        askForTooMuch();
+
+        assertThat(pushbackOf(() -> kv.put(PutRequest.getDefaultInstance()))).isEqualTo("-1");
+        assertThat(pushbackOf(() ->
+                        kv.multiWrite(MultiWriteRequest.getDefaultInstance()).next()))
+                .isEqualTo("-1");
+        assertThat(pushbackOf(() -> kv.get(GetRequest.getDefaultInstance()))).isNull();
+    }
+
+    private static String pushbackOf(Runnable call) {
+        return catchThrowableOfType(StatusRuntimeException.class, call::run)
+                .getTrailers()
+                .get(RetryPushback.TRAILER);
     }
 
     @Test
