@@ -60,6 +60,7 @@ class FakeNode:
             "quorate.kv.v1.KvService": {
                 "Pipeline": pipeline,
                 "Scan": unary(self._scan, pb.ScanRequest),
+                "Changes": unary(self._changes, pb.ChangesRequest),
                 "Query": unary(self._query, pb.QueryRequest),
             },
             "quorate.kv.v1.TopologyService": {"GetTopology": unary(self._topology, pb.GetTopologyRequest)},
@@ -98,6 +99,11 @@ class FakeNode:
             page.entries.add(key=key, siblings=self.siblings[key])
             page.next_page_token = place
         return page
+
+    def _changes(self, request: pb.ChangesRequest, _: object) -> pb.ChangesResponse:
+        """After the first page, every key has changed."""
+        entries = [{"key": key, "siblings": siblings} for key, siblings in self.siblings.items() if request.cursor]
+        return pb.ChangesResponse(entries=entries, cursor=b"next")
 
     def _query(self, request: pb.QueryRequest, context: grpc.ServicerContext) -> pb.QueryResponse:
         self.queries.append(request)

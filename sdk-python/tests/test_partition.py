@@ -8,7 +8,8 @@ from fake_node import PATIENCE_SECONDS, FakeNode
 from test_query import page
 
 import quorate
-from quorate._partition_keys import PartitionKeys, encode_name, encode_sort_key
+from quorate._keys import key_text
+from quorate._partition_keys import PartitionKeys, encode_name, encode_sort_key, split_key
 
 VECTORS = Path(__file__).parents[2] / "integration-tests/sdk-conformance/partition-vectors.csv"
 
@@ -26,6 +27,8 @@ class FormatTest(unittest.TestCase):
             sort_key = int(row["sort_key"]) if row["kind"] == "number" else bytes.fromhex(row["sort_key"]).decode()
             key = bytes.fromhex(row["key"])
             self.assertEqual((keys.prefix + encode_sort_key(sort_key), keys.sort_key(key)), (key, sort_key), row["note"])
+            name = bytes.fromhex(row["partition_key"]).decode()
+            self.assertEqual(split_key(key, bytes.fromhex(row["separator"])), (name, sort_key), row["note"])
             for reverse, cursor in ((False, row["cursor"]), (True, row["reverse_cursor"])):
                 self.assertEqual((keys.cursor(key, reverse), keys.key_in(cursor, reverse)), (cursor, key), row["note"])
 
@@ -36,6 +39,7 @@ class FormatTest(unittest.TestCase):
             prefixes = {PartitionKeys("default", name, bytes([separator])).prefix for name in names}
             self.assertEqual(len(prefixes), len(names), separator)
             self.assertEqual({prefix.index(separator) - len(prefix) for prefix in prefixes}, {-1}, separator)
+            self.assertEqual({split_key(prefix, bytes([separator]))[0] for prefix in prefixes}, set(map(key_text, names)), separator)
 
     def test_texts_keep_their_order_and_meet_no_number(self) -> None:
         endings = ["".join(ending) for length in range(4) for ending in itertools.product("\0\1" + "0a", repeat=length)]

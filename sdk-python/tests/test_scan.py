@@ -49,6 +49,22 @@ class ScanTest(unittest.TestCase):
         other = self.client.bucket("other", quorate.TEXT).scan(resume_after=scan.position)
         self.assertRaisesRegex(quorate.QuorateError, "bucket with id 1", next, other)
 
+    def test_entries_of_scans_and_watches_have_the_parts_of_their_keys(self) -> None:
+        parts = {"a%2F%252F/00000000000000000007": ("a/%2F", 7), "100%/7/x": ("100%", "7/x"), "a/": ("a", ""), "whole": (None, None)}
+        self.node.level = 8
+        self.node.siblings.clear()
+        for key in parts:
+            self.node.hold(key.encode(), b"value")
+        for separator, expected in ((b"", dict.fromkeys(parts, (None, None))), (b"/", parts)):
+            self.node.separator = separator
+            pages = [list(itertools.islice(self.bucket.watch(existing=existing), 2))[1] for existing in (False, True)]
+            for entries in (pages[0].entries, pages[1].entries, self.bucket.scan(), self.bucket.scan(keys_only=True)):
+                self.assertEqual({entry.key: (entry.partition_key, entry.sort_key) for entry in entries}, expected)
+
+    def test_the_parts_of_a_key_are_in_its_json(self) -> None:
+        entry = quorate.Versioned.of("a%2Fb/c", "v", separator="/")
+        self.assertEqual(entry.to_dict(), {"key": "a%2Fb/c", "partitionKey": "a/b", "sortKey": "c", "value": "v"})
+
     def test_entries_have_their_expiry(self) -> None:
         self.assertEqual(next(self.bucket.scan()).expires_at, datetime(1970, 1, 2, tzinfo=UTC))
 

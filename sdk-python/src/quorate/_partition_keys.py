@@ -1,6 +1,7 @@
 """The keys and cursors that the handle of a partition key makes. docs/internals/groups.md has their format, which never changes."""
 
 import base64
+import functools
 import hashlib
 import re
 from contextlib import suppress
@@ -22,15 +23,11 @@ class PartitionKeys:
 
     def __init__(self, bucket: str, name: bytes, separator: bytes) -> None:
         self._bucket = bucket
-        escape = b"~" if separator == b"%" else b"%"
-        escaped = {byte: escape + (b"%02X" % byte).replace(separator, b"~") for byte in escape + separator}
+        escaped = _escapes(separator)
         self.prefix = b"".join(escaped.get(byte) or bytes([byte]) for byte in name) + separator
 
     def sort_key(self, key: bytes) -> SortKey:
-        stored = key[len(self.prefix) :]
-        if not _begins_as_number(stored):
-            return key_text(stored)
-        return int(stored) if len(stored) == _DIGITS else key_text(stored[:-1])
+        return _decode_sort_key(key[len(self.prefix) :])
 
     def cursor(self, key: bytes, reverse: bool) -> str:
         direction = b"\2" if reverse else b"\1"
@@ -103,6 +100,30 @@ def encode_text(what: str, text: str) -> bytes:
         return text.encode()
     except UnicodeEncodeError as cause:
         raise ValueError(f"{what} has a surrogate at index {cause.start}, which UTF-8 cannot store; nothing was sent") from None
+
+
+def split_key(key: bytes, separator: bytes) -> tuple[str, SortKey] | tuple[None, None]:
+    """Returns the partition key and the sort key. An escape byte that no handle has written stays as it is."""
+    if not separator or separator not in key:
+        return None, None
+    escaped, stored = key.split(separator, 1)
+    (escape, escaped_escape), (_, escaped_separator) = _escapes(separator).items()
+    # The escape byte comes last, so that what it gives back is not read as the start of a sequence.
+    name = bytes([escape]).join(part.replace(escaped_separator, separator) for part in escaped.split(escaped_escape))
+    return key_text(name), _decode_sort_key(stored)
+
+
+@functools.lru_cache(256)
+def _escapes(separator: bytes) -> dict[int, bytes]:
+    """The sequences that stand for the escape byte and for the separator, in this order."""
+    escape = b"~" if separator == b"%" else b"%"
+    return {byte: escape + (b"%02X" % byte).replace(separator, b"~") for byte in escape + separator}
+
+
+def _decode_sort_key(stored: bytes) -> SortKey:
+    if not _begins_as_number(stored):
+        return key_text(stored)
+    return int(stored) if len(stored) == _DIGITS else key_text(stored[:-1])
 
 
 def _begins_as_number(stored: bytes) -> bool:

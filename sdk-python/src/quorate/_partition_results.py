@@ -20,6 +20,8 @@ class PartitionEntry(Versioned[T]):
         sort_key: The number or the text under which the key was put.
     """
 
+    sort_key: SortKey
+
     def __init__(self, sort_key: SortKey, entry: Versioned[T]) -> None:
         vars(self).update(vars(entry))
         self.sort_key = sort_key

@@ -29,6 +29,7 @@ class QueryPages(Generic[T]):
         self._entries: deque[pb.ScanResponse.Entry] = deque()
         self._wanted = limit or math.inf  # The limit leaves so many keys to later pages.
         self._has_more = True
+        self._separator = b""
 
     @property
     def needs_page(self) -> bool:
@@ -37,7 +38,10 @@ class QueryPages(Generic[T]):
     async def read_page(self) -> None:
         self._request.limit = int(min(self._request.limit, self._wanted))
         call: Call[pb.QueryResponse] = Call("query", self._request, self._new_target())
-        page = await self._sessions.current().run(call)
+        session = self._sessions.current()
+        page = await session.run(call)
+        if placement := session.state.ring.buckets.get(call.target.bucket):
+            self._separator = placement.separator
         self._entries = deque(page.entries)
         self._wanted -= len(page.entries)
         self._request.after = page.resume_after
@@ -46,7 +50,7 @@ class QueryPages(Generic[T]):
 
     def take(self) -> Versioned[T] | None:
         """Returns the next entry of the page, if it has one."""
-        return to_entry(self._codec, self._entries.popleft(), keys_only=self._request.keys_only) if self._entries else None
+        return to_entry(self._codec, self._entries.popleft(), self._separator, keys_only=self._request.keys_only) if self._entries else None
 
     def close(self) -> None:
         self._entries.clear()

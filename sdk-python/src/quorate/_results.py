@@ -11,6 +11,7 @@ from ._codecs import Codec, Merged, T, decode
 from ._errors import QuorateError
 from ._expiry import latest_expiry
 from ._keys import Key, key_bytes, key_text
+from ._partition_keys import SortKey, split_key
 
 V = TypeVar("V")
 
@@ -83,11 +84,16 @@ class Versioned(Generic[T]):
     Attributes:
         key: The key. Bytes that are not UTF-8 are decoded with `surrogateescape`.
         key_bytes: The key as it is stored.
+        partition_key: In an entry of a scan, query or watch, the name that `partition` takes. It is None if the bucket has no separator.
+        sort_key: The number or the text behind the separator, or None likewise.
         context: A write with this context replaces exactly these siblings.
         partial: The key has more siblings than one answer can carry. An update merges all of them.
         report: Which replicas have answered. The entries of a scan or query have None.
         version: In a linearizable bucket, a number that grows with every write of the key. It is 0 elsewhere, and for an absent key.
     """
+
+    partition_key: str | None
+    sort_key: SortKey | None
 
     def __init__(
         self,
@@ -100,9 +106,11 @@ class Versioned(Generic[T]):
         *,
         is_set: bool = False,
         keys_only: bool = False,
+        separator: bytes = b"",
     ) -> None:
         self.key = key
         self.key_bytes = key_bytes(key)
+        self.partition_key, self.sort_key = split_key(self.key_bytes, separator)
         self.context = context
         self.partial = partial
         self.report = report
@@ -114,8 +122,12 @@ class Versioned(Generic[T]):
         self._expires_at = _to_datetime(latest_expiry(siblings))
 
     @staticmethod
-    def of(key: Key, *siblings: V, context: bytes = b"", version: int = 0, expires_at: datetime | None = None) -> "Versioned[V]":
+    def of(
+        key: Key, *siblings: V, context: bytes = b"", version: int = 0, expires_at: datetime | None = None, separator: Key = ""
+    ) -> "Versioned[V]":
         """Makes the result of a read, or an entry of a scan or watch, for a program's tests. Without siblings, the key is absent.
+
+        With the bucket's `separator`, the entry has a partition key and a sort key.
 
         Example:
             page = WatchPage([Versioned.of("alice", "book"), Versioned.of("bob")], cursor="1")
@@ -123,7 +135,7 @@ class Versioned(Generic[T]):
         # Each stored value is the place of a sibling, so that values of any type need no codec.
         codec = Codec[V](lambda value: b"%d" % siblings.index(value), lambda place: siblings[int(place)])
         stored = [pb.Sibling(value=b"%d" % place, update_time=pb.Timestamp(seconds=place)) for place in range(len(siblings))]
-        made = Versioned(codec, key_text(key_bytes(key)), stored, context, partial=False)
+        made = Versioned(codec, key_text(key_bytes(key)), stored, context, partial=False, separator=key_bytes(separator))
         made.version, made._expires_at = version, expires_at
         return made
 
@@ -173,7 +185,9 @@ class Versioned(Generic[T]):
         return f"{type(self).__name__}({fields!r})"
 
     def _names(self) -> dict[str, Any]:
-        return {"key": self.key}
+        if self.partition_key is None:
+            return {"key": self.key}
+        return {"key": self.key, "partitionKey": self.partition_key, "sortKey": self.sort_key}
 
     def _require_values(self) -> None:
         """An entry without values must not answer None, which would mean that the key is absent."""
@@ -187,10 +201,10 @@ def _for_json(value: object) -> object:
     return sorted(value) if isinstance(value, set) else value
 
 
-def to_entry(codec: Codec[T] | Merged[T], entry: "pb.ScanResponse.Entry", *, keys_only: bool) -> Versioned[T]:
+def to_entry(codec: Codec[T] | Merged[T], entry: "pb.ScanResponse.Entry", separator: bytes, *, keys_only: bool = False) -> Versioned[T]:
     if keys_only:
-        return Versioned(codec, key_text(entry.key), (), KEYS_ONLY_CONTEXT, partial=False, keys_only=True)
-    return Versioned(codec, key_text(entry.key), entry.siblings, entry.context, entry.partial)
+        return Versioned(codec, key_text(entry.key), (), KEYS_ONLY_CONTEXT, partial=False, keys_only=True, separator=separator)
+    return Versioned(codec, key_text(entry.key), entry.siblings, entry.context, entry.partial, separator=separator)
 
 
 def to_report(report: pb.Report) -> Report:

@@ -15,6 +15,7 @@ from ._position import LastKey, Position, format_position
 from ._results import Versioned, to_entry
 from ._session import Session
 from ._sessions import Sessions
+from ._types import checked_placement
 
 
 class Cursor(Generic[T]):
@@ -29,6 +30,7 @@ class Cursor(Generic[T]):
         self._new_target = new_target
         self._entries: deque[pb.ScanResponse.Entry] = deque()
         self._closed = False
+        self._separator = b""
         self._next_page_token = start.page_token
         self._resumed_after = start.last_key
         self._last_given: bytes | None = None
@@ -60,21 +62,14 @@ class Cursor(Generic[T]):
             return None
         entry = self._entries.popleft()
         self._last_given = entry.key
-        return to_entry(self._codec, entry, keys_only=self._request.keys_only)
+        return to_entry(self._codec, entry, self._separator, keys_only=self._request.keys_only)
 
     def close(self) -> None:
         self._closed = True
 
     async def _key_order(self, session: Session, target: Target, node: Node) -> Callable[[bytes], LastKey]:
-        """Checks the ring with the node that has served the first page, since a bucket that was made anew has other hashes."""
-        known = session.state.ring
-        await session.fetch_ring(target.deadline, node, known.epoch if target.bucket in known.buckets else 0)
-        ring = session.state.ring
-        if target.bucket not in ring.buckets:
-            error = target.error("BUCKET_NOT_FOUND", f"the bucket {target.bucket!r} was created or dropped as its scan began; try again")
-            error.retryable = True
-            raise error
-        bucket_id, _, separator = ring.buckets[target.bucket]
+        bucket_id, _, separator = await checked_placement(session, target, node, "scan")
+        self._separator, ring = separator, session.state.ring
         if self._resumed_after and self._resumed_after.bucket_id != bucket_id:
             message = f"the position is for the bucket with id {self._resumed_after.bucket_id}, but {target.bucket!r} has id {bucket_id}"
             raise target.error("REQUEST_INVALID", f"{message}; scan without resume_after")

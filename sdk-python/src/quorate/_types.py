@@ -5,8 +5,9 @@ from typing import NamedTuple
 from . import _messages as pb
 from ._call import Call, Target
 from ._errors import QuorateError
+from ._node import Node
 from ._results import KEYS_ONLY_CONTEXT
-from ._ring import BucketType
+from ._ring import BucketType, Placement
 from ._session import Session
 
 
@@ -57,6 +58,17 @@ async def resolve_empty_context(session: Session, target: Target) -> None:
         message = "the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"
         raise target.error("REQUEST_INVALID", message)
     target.options = target.options | {"if_absent": True}
+
+
+async def checked_placement(session: Session, target: Target, node: Node | None, call: str) -> Placement:
+    """Checks the ring with the node that has served a page. A bucket that was made anew has other hashes, and maybe another separator."""
+    known = session.state.ring
+    await session.fetch_ring(target.deadline, node, known.epoch if target.bucket in known.buckets else 0)
+    if placement := session.state.ring.buckets.get(target.bucket):
+        return placement
+    error = target.error("BUCKET_NOT_FOUND", f"the bucket {target.bucket!r} was created or dropped as its {call} began; try again")
+    error.retryable = True
+    raise error
 
 
 async def separator_of(session: Session, target: Target) -> bytes:

@@ -10,10 +10,11 @@ from . import _background as background
 from . import _messages as pb
 from ._call import PERSISTENT, Call, Target
 from ._codecs import Codec, Merged, T
-from ._keys import key_text
+from ._node import Node
 from ._requests import read_options
-from ._results import Versioned
+from ._results import Versioned, to_entry
 from ._sessions import Sessions
+from ._types import checked_placement
 from ._watch_position import WatchPosition, format_cursor
 
 WAIT_SECONDS = 0.2  # A node that waited much longer for a change would look as if it hung.
@@ -48,7 +49,7 @@ def hash_range(part: tuple[int, int] | None) -> tuple[bytes, bytes]:
     raise ValueError(f"part must be (index, count) with an index from 0 to count - 1, not {part!r}")
 
 
-@dataclass(frozen=True)
+@dataclass
 class Feed(Generic[T]):
     """Reads the page at a position. It keeps no position itself, so a read that fails or is interrupted loses nothing."""
 
@@ -57,6 +58,7 @@ class Feed(Generic[T]):
     new_target: Callable[[], Target]
     first_hash: bytes
     last_hash: bytes
+    separator: bytes | None = None  #: This is None until the first entry has come.
 
     async def read(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
         # The feed's cursor is taken before the scan, so that it covers the changes during the scan.
@@ -76,7 +78,7 @@ class Feed(Generic[T]):
         call: Call[pb.ScanResponse] = Call("scan", request, target, PERSISTENT)
         page = await self.sessions.current().run(call)
         after = at._replace(scan_token=page.next_page_token or None)
-        return WatchPage(self._entries(page), format_cursor(after)), after
+        return WatchPage(await self._entries(page, call.answered_by), format_cursor(after)), after
 
     async def _changes(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
         target = self.new_target()
@@ -89,10 +91,14 @@ class Feed(Generic[T]):
         page = await self.sessions.current().run(call)
         after = at._replace(feed=page.cursor)
         complete = page.complete and at.scan_token is None
-        return WatchPage(self._entries(page), format_cursor(after), complete, tuple(page.missing_nodes)), after
+        return WatchPage(await self._entries(page, call.answered_by), format_cursor(after), complete, tuple(page.missing_nodes)), after
 
-    def _entries(self, page: pb.ScanResponse | pb.ChangesResponse) -> list[Versioned[T]]:
-        return [Versioned(self.codec, key_text(entry.key), entry.siblings, entry.context, entry.partial) for entry in page.entries]
+    async def _entries(self, page: pb.ScanResponse | pb.ChangesResponse, node: Node | None) -> list[Versioned[T]]:
+        if not page.entries:
+            return []
+        if self.separator is None:
+            self.separator = (await checked_placement(self.sessions.current(), self.new_target(), node, "watch")).separator
+        return [to_entry(self.codec, entry, self.separator) for entry in page.entries]
 
 
 class Progress(Generic[T]):
