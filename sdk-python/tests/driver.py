@@ -88,7 +88,11 @@ async def scan(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     entries = []
     while len(entries) != step.get("limit") and (entry := next(cursor, None) if BLOCKING else await anext(cursor, None)):
         entries.append(entry)
-    return listed(step, entries) | {"position": cursor.position}
+    return listed(step, entries) | parts_of(step, entries) | {"position": cursor.position}
+
+
+def parts_of(step: dict[str, Any], entries: list[quorate.Versioned[Any]]) -> dict[str, Any]:
+    return {"parts": {entry.key: [entry.partition_key, entry.sort_key] for entry in entries}} if "parts" in step else {}
 
 
 def range_of(step: dict[str, Any]) -> dict[str, Any]:
@@ -118,7 +122,8 @@ async def watch(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     pages = loops[step["client"]]
     page = next(pages) if BLOCKING else await anext(pages)
     entries = {entry.key: entry.siblings if entry.found else None for entry in page.entries}
-    return {"entries": entries, "cursor": page.cursor, "complete": page.complete, "missing": len(page.missing_nodes)}
+    result = {"entries": entries, "cursor": page.cursor, "complete": page.complete, "missing": len(page.missing_nodes)}
+    return result | parts_of(step, page.entries)
 
 
 async def on_partition(partition: Any, step: dict[str, Any]) -> dict[str, Any]:
@@ -188,8 +193,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             return found | describe(seen.report)
         case "put" if "times" in step:
             await asyncio.gather(*(call(bucket.put, key_of(step), step["value"], **options) for _ in range(step["times"])))
-        case "add" if "apart" in step:
-            await asyncio.gather(*(call(bucket.add, key_of(step), item, **options) for item in step["items"]))
+        case "add" | "remove" if "apart" in step:
+            await asyncio.gather(*(call(getattr(bucket, step["op"]), key_of(step), item, **options) for item in step["items"]))
         case "put":
             written = await call(bucket.put, key_of(step), step["value"], **options)
             return {"written": written.context.hex(), "version": str(written.version)} | describe(written.report)

@@ -134,6 +134,21 @@ class AddTest(VirtualTestCase):
         self.assertEqual(self.sent(), ["a", "bc", "-", "de", "f"])
         self.assertEqual([(event.operation, event.attempts) for event in self.heard], [("update_set", 1)] * 7)
 
+    async def test_removals_share_a_request_but_do_not_pass_an_add(self) -> None:
+        calls = [(self.carts.add if item.isupper() else self.carts.remove)("key", item) for item in "abcDEfg"]
+        await asyncio.gather(*calls, self.carts.remove("key", "h", w=3))
+        sent = [(b"".join(request.add), b"".join(request.remove)) for request in self.a.requests]
+        self.assertEqual(sent, [(b"", b"a"), (b"", b"bc"), (b"DE", b""), (b"", b"fg"), (b"", b"h")])
+        self.assertEqual([(event.operation, event.attempts) for event in self.heard], [("update_set", 1)] * 8)
+
+    async def test_a_refused_removal_fails_only_its_own_call(self) -> None:
+        self.a.refuse = lambda request: "VALUE_TOO_LARGE" if b"c" in request.remove else None
+        self.assertEqual(await outcomes(*(self.carts.remove("key", item) for item in "abcd")), ["ok", "ok", "VALUE_TOO_LARGE", "ok"])
+
+    async def test_items_for_a_bucket_of_an_unknown_type_share_no_request(self) -> None:
+        await asyncio.gather(*(self.client.bucket("unlisted").add("key", item) for item in "abc"))
+        self.assertEqual(self.sent(), ["a", "b", "c"])
+
     async def test_a_request_has_a_bounded_size(self) -> None:
         await asyncio.gather(*self.adds("x" * (MAX_GROUP_ITEMS + 3)))
         await asyncio.gather(*(self.carts.add("key", "x" * 30_000) for _ in range(4)))

@@ -12,8 +12,9 @@ import quorate
 class HedgeTest(VirtualTestCase):
     async def freeze_the_first_owner(self) -> None:
         self.a.thaw()
-        for _ in range(3):
+        for _ in range(2):
             await self.connected()
+        await self.just_answered()
         self.a.freeze()
 
     def attempts(self) -> list[int]:
@@ -30,10 +31,10 @@ class HedgeTest(VirtualTestCase):
         self.later(0.1, self.a.announce, 0)
         self.assertAlmostEqual(await self.seconds_of(self.default.get("key")), 0.11, delta=0.01)
 
-    async def test_there_is_no_hedge_without_budget(self) -> None:
+    async def test_there_is_no_hedge_without_budget_before_the_node_is_silent(self) -> None:
         await self.freeze_the_first_owner()
         with mock.patch("quorate._retry.RESERVE_RETRIES", 0):
-            await self.assert_fails(self.default.get("key"), "DEADLINE")
+            await self.assert_fails(self.default.get("key", timeout=0.49), "DEADLINE")
         self.assertEqual(self.counts(), [1, 0, 0])
 
     async def test_reads_survive_a_lost_connection_after_hedges_have_used_up_the_budget(self) -> None:

@@ -23,8 +23,6 @@ class LeaseTest(VirtualTestCase):
         super().setUp()
         self.value: list[bytes] = []
         self.failure: str | None = None
-        self.suspended = 0.0
-        self.enterContext(mock.patch("time.time", lambda: self.time.now + self.suspended))
         for node in self.nodes:
             node.values, node.refuse = self.value, self.apply
 
@@ -51,7 +49,7 @@ class LeaseTest(VirtualTestCase):
             self.assertEqual(self.value, [])
 
     async def test_a_cancelled_call_does_not_wait_long_for_a_frozen_node(self) -> None:
-        await self.connected()
+        await self.just_answered()
         self.a.freeze()
         call = asyncio.create_task(self.names.lease("key", HOUR))
         self.later(0.005, call.cancel)

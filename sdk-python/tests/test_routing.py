@@ -18,7 +18,7 @@ class PingTest(VirtualTestCase):
         self.assertEqual((len(self.a.pings), self.counts(), self.time.waits - waits), (1, [500, 0, 0], 1))
 
     async def test_a_node_that_only_takes_long_is_pinged_ten_times_a_second_and_keeps_its_call(self) -> None:
-        await self.connected()
+        await self.just_answered()
         self.a.work_seconds = 1
         began = self.time.now
         await self.default.put("key", "v")
@@ -239,7 +239,7 @@ class LoadBalancerTest(VirtualTestCase):
 
     async def test_writes_wait_for_a_connection_that_does_not_end_at_the_frozen_node(self) -> None:
         self.balanced = [self.a, self.a, self.b]
-        await self.connected()
+        await self.just_answered()
         self.a.freeze()
         await self.assert_fails(self.views.increment("key", timeout=0.1), "DEADLINE", unknown=True)
         await self.views.increment("key")

@@ -31,7 +31,7 @@ class WindowTest(VirtualTestCase):
     async def test_a_hedge_that_hangs_is_repeated_with_a_later_window(self) -> None:
         await self.connected()
         self.a.freeze()
-        self.b.freeze()
+        self.later(0.4, self.b.freeze)
         self.later(0.8, self.a.thaw)
         await self.profiles.put("key", "v")
         self.assertEqual(max(self.windows()), (101_000, 101_500))

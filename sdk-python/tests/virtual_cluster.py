@@ -7,7 +7,7 @@ import selectors
 import time
 import unittest
 from collections.abc import Awaitable, Callable
-from typing import Any
+from typing import Any, Literal
 from unittest import mock
 
 from fake_node import HASH_SEED, refusal
@@ -102,6 +102,7 @@ class VirtualNode:
 class VirtualConnection:
     def __init__(self, node: VirtualNode, topology: pb.Topology) -> None:
         self.accepts_calls = True
+        self.forgotten: Literal["reset", "swallow"] | None = None  # The network does this with what the client sends.
         self._node = node
         self._topology = topology
         self._loop = asyncio.get_running_loop()
@@ -114,6 +115,8 @@ class VirtualConnection:
         return self._stream
 
     def send(self, _: Stream, message: bytes) -> None:
+        if self._is_lost():
+            return
         if not message:
             self._node.pings.append(time.monotonic())
             self._at_node(0, lambda: self.respond(pong=True))
@@ -124,8 +127,12 @@ class VirtualConnection:
 
     async def unary(self, method: str, _: Metadata, __: bytes, timeout_seconds: float) -> bytes:
         answered = asyncio.Event()
-        self._at_node(self._node.hop_seconds, answered.set)
+        if not self._is_lost():
+            self._at_node(self._node.hop_seconds, answered.set)
+        self._stream.ended.add_done_callback(lambda _: answered.set())
         await asyncio.wait_for(answered.wait(), timeout_seconds)
+        if not self.accepts_calls:
+            raise RpcError("closed")
         if "Topology" in method:
             return pb.GetTopologyResponse(topology=self._topology).SerializeToString()
         if self._node.page_refusals:
@@ -141,6 +148,11 @@ class VirtualConnection:
         times = {"time_millis": self._node.time_millis, "lead_millis": self._node.lead_millis}
         message = pb.PipelineResponse(epoch=1, share=self._node.share, **times, **fields).SerializeToString()
         self._loop.call_later(self._node.hop_seconds, lambda: self._stream.ended.done() or self._stream.on_message(message))
+
+    def _is_lost(self) -> bool:
+        if self.forgotten == "reset":
+            self._loop.call_later(2 * self._node.hop_seconds, self.close)
+        return self.forgotten is not None
 
     def _answer(self, operation_id: int, kind: str, request: Any) -> None:
         self.respond(outcomes=[{"id": operation_id, **self._node.outcome(kind, request)}])
@@ -160,11 +172,14 @@ class VirtualTestCase(unittest.TestCase):
     def setUp(self) -> None:
         self.time = VirtualTime()
         self.enterContext(mock.patch("time.monotonic", lambda: self.time.now))
+        self.suspended = 0.0  # The wall clock has counted these seconds, and the monotonic one has not.
+        self.enterContext(mock.patch("time.time", lambda: self.time.now + self.suspended))
         self.enterContext(mock.patch("quorate._grpc.resolve", return_value=["unused"]))
         self.enterContext(mock.patch("quorate._grpc.connect", self.accept))
         self.enterContext(self.assertNoLogs("asyncio", "ERROR"))
         self.runner = self.enterContext(asyncio.Runner(debug=False, loop_factory=lambda: asyncio.SelectorEventLoop(self.time)))
         self.nodes = self.a, self.b, self.c = [VirtualNode(name) for name in "abc"]
+        self.replicas = 3
         self.balanced: list[VirtualNode] = []
         self.heard: list[quorate.CallEvent] = []
 
@@ -179,19 +194,26 @@ class VirtualTestCase(unittest.TestCase):
             node = self.balanced.pop(0)
         if node is None:
             raise ConnectionRefusedError
-        topology = pb.Topology(cluster_id="virtual", epoch=1, level=7, hash_seed=HASH_SEED, log2_slots=4, row_width=3)
-        topology.owners.extend([0, 1, 2] * 16)
+        topology = pb.Topology(cluster_id="virtual", epoch=1, level=7, hash_seed=HASH_SEED, log2_slots=4, row_width=len(self.nodes))
+        topology.owners.extend(list(range(len(self.nodes))) * 16)
         for member in self.nodes:
             topology.nodes.add(client_address=member.name)
         for name, bucket_type in TYPES.items():
-            topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=3, type=bucket_type)
-        topology.buckets.add(name="future", id=len(topology.buckets) + 1, n=3, type=99)  # A later release may have this type.
+            topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=self.replicas, type=bucket_type)
+        topology.buckets.add(name="future", id=len(topology.buckets) + 1, n=self.replicas, type=99)  # This type is yet to come.
         return VirtualConnection(node, topology)
 
     async def connected(self) -> None:
         """Makes the first call, lets its pings end, and forgets what it has sent."""
         await self.default.get("first")
         await asyncio.sleep(2)
+        self.forget()
+
+    async def just_answered(self) -> None:
+        """As `connected`, but the first owner has answered so recently that no write is held for it."""
+        await self.connected()
+        await self.default.get("again")
+        await asyncio.sleep(0.2)
         self.forget()
 
     def forget(self) -> None:

@@ -36,7 +36,7 @@ from ._partition_results import AsyncPartitionQuery, PartitionEntry, PartitionPa
 from ._position import Position, parse_position
 from ._query import AsyncQuery, QueryPages
 from ._range_delete import RangeDelete
-from ._requests import check_mutation, get_call, increment_call, read_options, update_set_call
+from ._requests import check_mutation, get_call, increment_call, read_options
 from ._results import IncrementResult, Versioned, WriteResult, oldest_first, to_increment_result, to_report
 from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
@@ -351,11 +351,9 @@ class AsyncBucket(Generic[T]):
         removed = [encode(self._codec, target.key, item) for item in remove]
         check_mutation(target)
         if add:
-            await combining.add(self._sessions.current(), target, added)
+            await combining.change_set(self._sessions.current(), target, "add", added)
         elif remove:
-            session = self._sessions.current()
-            async with session.lane("update_set", target):
-                await session.run(update_set_call(target, remove=removed))
+            await combining.change_set(self._sessions.current(), target, "remove", removed)
 
     def _target(self, key: Key, options: Options) -> Target:
         """Checks the arguments of a call, and starts its timeout."""

@@ -8,6 +8,7 @@ from google.protobuf.message import Message
 
 from ._errors import QuorateError
 from ._pulse import Pulse
+from ._retry import NOTHING_WRITTEN
 from ._windows import Windows
 
 #: All but the last four are also the names of the fields in the messages of a pipeline.
@@ -31,6 +32,12 @@ class Attempt:
     windows: Windows | None = None  #: This is set if the attempt may write a latest value or a set.
     until: int = 0  #: This is the end of its window, if it was sent with one.
     extra_millis: int = 0  #: This has lengthened or delayed its window. A repetition could not be applied sooner, so it waits as well.
+    cautious: bool = False  #: The call might not be able to leave a faulty node, so this is sent only to one that has just answered.
+    held: bool = False  #: It has had to wait for that.
+
+    @property
+    def may_have_written(self) -> bool:
+        return self.boot is not None and not (isinstance(self.result, QuorateError) and self.result.reason in NOTHING_WRITTEN)
 
     def end(self, result: Message | QuorateError) -> None:
         """Sets the result, unless there is one already."""

@@ -15,7 +15,7 @@ from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
 from ._options import Options
-from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
+from ._retry import REDIRECTS, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
 from ._ticker import PATIENCE_SECONDS, TICK_SECONDS, is_overdue
@@ -36,7 +36,7 @@ class Target:
     deadline: float
     options: Options
     majority: bool = False  #: The calls need at least a majority of the owners, whatever consistency the options name.
-    shared_attempts: int | None = None  #: This is set if several callers share the request, and counts its attempts for their listener.
+    shared_attempts: list[Attempt] | None = None  #: This is set if several callers share the request, and collects its attempts.
 
     @property
     def bucket_key(self) -> BucketKey:
@@ -75,6 +75,8 @@ class Call(Generic[Response]):
         self.answered_by: Node | None = None
         self._request = request
         self._retries = retries
+        self._attempts: list[Attempt] = []  # There is one for each node in `tried`.
+        self._moved_free_at: float | None = None
         self._unreachable: tuple[Node, ...] = ()
         self._failures = 0
         self._redirects = 0
@@ -89,10 +91,19 @@ class Call(Generic[Response]):
         node = first or router.fit_first_owner(self.target.bucket, self.target.key) or router.choose(self._route())
         error = None
         windows = self._new_windows(router)
+        unrepeatable = isinstance(self._request, _WRITES) and self._is_unrepeatable(router)
         while node and not router.state.client.closed:
             attempt = Attempt(self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._only_boot)
             attempt.windows = windows
+            attempt.cautious = unrepeatable
+            if self._moved_free_at is not None:
+                # The one free move must not be lost on a connection that has failed together with the first.
+                attempt.cautious = True
+                node.doubt_unless_answered_since(self._moved_free_at)
             self.tried.append(node)
+            self._attempts.append(attempt)
+            if self.target.shared_attempts is not None:
+                self.target.shared_attempts.append(attempt)
             node.send(attempt)
             better = await self._wait(router, node, attempt)
             if isinstance(attempt.result, Message):
@@ -101,7 +112,7 @@ class Call(Generic[Response]):
             if better is None and attempt.result and not self._earlier_has_won():
                 error = attempt.result
                 failure = self._record(router, node, attempt, error)
-                better = await self._carry_out(router, node, decide(self._situation(router, node, failure), failure))
+                better = await self._retry(router, node, failure)
             node = None if self._earlier_has_won() else better
 
         if self._hedged:
@@ -130,9 +141,24 @@ class Call(Generic[Response]):
                 return Windows(type(request))
         return None
 
+    def _is_unrepeatable(self, router: Router) -> bool:
+        bucket_type = router.state.ring.types.get(self.target.bucket)
+        if bucket_type is BucketType.LINEARIZABLE:
+            return not self._names_a_version()
+        return bucket_type is not BucketType.LATEST and bucket_type is not BucketType.SET
+
+    def _names_a_version(self) -> bool:
+        request = self._request
+        if not isinstance(request, pb.PutRequest | pb.DeleteRequest) or not request.context:
+            return False
+        return not (request.options.carried or request.options.if_absent or self._retries.creates)
+
     def _route(self) -> Route:
         local_only = self.target.options.get("consistency") == "local_quorum"
-        return Route(self.target.bucket, self.target.key, self.tried, self._unreachable, local_only)
+        # An earlier attempt on a silent connection says nothing about the connection that has replaced it.
+        earlier = zip(self.tried[:-1], self._attempts, strict=False)
+        tried = [node for node, attempt in earlier if node.pulse is attempt.pulse or not attempt.pulse.silent] + self.tried[-1:]
+        return Route(self.target.bucket, self.target.key, tried, self._unreachable, local_only)
 
     async def _wait(self, router: Router, node: Node, attempt: Attempt) -> Node | None:
         """Waits until the attempt ends, or returns the node to which the call turns before that."""
@@ -179,17 +205,19 @@ class Call(Generic[Response]):
             # A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
             other = router.choose(self._route())
             better = None if other in self.tried else other
-        if better is None or not router.state.budget.available:
+        free = attempt.pulse.brings_nothing(now) and self._may_move_free(better)
+        if better is None or not (free or router.state.budget.available):
+            if not attempt.pulse.silent and attempt.pulse.ping_open:
+                attempt.review_at = min(attempt.review_at, attempt.pulse.silent_at)
             return None
+        self._pay(router, free=free)
         if self._was_hedged():
             silence = _no_answer(node)
             attempt.end(silence)
             self._record(router, node, attempt, silence)
-            self._spend_budget(router)
             return better
         if isinstance(self._request, _WRITES):
             self._count_attempt(self._request)
-        self._spend_budget(router)
         self._hedged = node, attempt
         return better
 
@@ -205,8 +233,7 @@ class Call(Generic[Response]):
             return if_harmless
         if router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE:
             # A version never returns, so at most one attempt of a compare-and-set applies. Another owner could only confirm other writes.
-            compares = isinstance(request, pb.PutRequest | pb.DeleteRequest) and request.context and not request.options.carried
-            return if_harmless if compares and not request.options.if_absent and not self._retries.creates else math.inf
+            return if_harmless if self._names_a_version() else math.inf
         # A hedge with a window is given up too, since the earlier attempt can no longer end the call.
         if (attempt.until or not self._was_hedged()) and self._may_repeat_anywhere(router):
             # A first attempt that is only slow could undo the caller's next write, so the node gets much more time.
@@ -284,8 +311,16 @@ class Call(Generic[Response]):
             request.options.carried = True
         self.encoded = request.SerializeToString()
 
-    def _spend_budget(self, router: Router) -> None:
-        router.state.budget.spend()
+    def _may_move_free(self, to: Node | None) -> bool:
+        """Leaving a dead node adds no load. The other one need not be connected yet, since it gets the attempt only once it answers."""
+        return self._moved_free_at is None and to is not None and to.pulse.takes_free_moves(time.monotonic())
+
+    def _pay(self, router: Router, *, free: bool) -> None:
+        if free:
+            self._moved_free_at = time.monotonic()
+            router.state.client.counters["free_moves"] += 1
+        else:
+            router.state.budget.spend()
         router.state.client.counters["retries"] += 1
 
     def _is_first_linearizable_retry(self, router: Router) -> bool:
@@ -296,20 +331,22 @@ class Call(Generic[Response]):
     def _is_owner(self, router: Router, node: Node) -> bool:
         return node.address in router.state.ring.owners(self.target.bucket, self.target.key)
 
-    def _situation(self, router: Router, node: Node, failure: Failure) -> Situation:
+    def _situation(self, router: Router, node: Node, failure: Failure, *, free: bool) -> Situation:
         return Situation(
             failures=self._failures,
             seconds_left=self.target.deadline - time.monotonic(),
-            has_budget=router.state.budget.allows_retry_after(failure),
+            has_budget=free or router.state.budget.allows_retry_after(failure),
             persistent=self._retries.persistent,
             pinned=self._only_boot is not None,
             at_owner=self._is_owner(router, node),
         )
 
-    async def _carry_out(self, router: Router, failed: Node, decision: Decision) -> Node | None:
+    async def _retry(self, router: Router, failed: Node, failure: Failure) -> Node | None:
         """Returns the node for the next attempt when that is due, or None if the call ends."""
+        free = failure.reason == "CONNECTION_LOST" and self._only_boot is None and self._may_move_free(router.choose(self._route()))
+        decision = decide(self._situation(router, failed, failure, free=free), failure)
         if decision.costs_budget:
-            self._spend_budget(router)
+            self._pay(router, free=free)
         if decision.delay_seconds:
             until = time.monotonic() + decision.delay_seconds
             if self._hedged:

@@ -1,4 +1,4 @@
-"""Lets the plain puts, or the adds, that wait for one key share a request, so that a hot key does not take one round trip for each.
+"""Lets the plain puts, the adds or the removals that wait for one key share a request, so that they do not take a round trip each.
 
 The calls of a group overlap, so any order of them is valid. Of puts, only the last is sent, as if it had replaced the others at once. The
 request runs in a task of its own. So each caller keeps its deadline, and can be cancelled without harm to the others.
@@ -13,6 +13,7 @@ from typing import Literal
 
 from . import _messages as pb
 from . import _writes as writes
+from ._attempt import Attempt, Operation
 from ._call import Target
 from ._errors import QuorateError
 from ._lanes import Turn
@@ -26,21 +27,37 @@ MAX_GROUP_ITEM_BYTES = 64 << 10
 #: This is the nodes' default limit for key and value. A larger put is always sent, since it must not succeed if a node would refuse it.
 MAX_SKIPPED_BYTES = 10 << 10
 
+Kind = Literal["put", "add", "remove"]
+
 
 class _Write(Turn):
     """A call in its lane. Once it belongs to a group, `ready` completes when it has an outcome."""
 
-    __slots__ = ("attempts", "began", "in_request", "operation", "outcome", "target", "values")
+    __slots__ = ("attempts", "began", "in_request", "kind", "operation", "outcome", "request_attempts", "target", "values")
 
-    def __init__(self, operation: Literal["put", "update_set"], target: Target, values: Sequence[bytes]) -> None:
+    def __init__(self, kind: Kind, target: Target, values: Sequence[bytes]) -> None:
         super().__init__(target.bucket_key)
-        self.operation = operation
+        self.kind = kind
+        self.operation: Operation = "put" if kind == "put" else "update_set"
         self.target = target
-        self.values = values  #: These are the items of an add, or the one value of a put.
+        self.values = values  #: These are the items of a set, or the one value of a put.
         self.began = time.monotonic()
         self.in_request = False  #: The request under way carries the values.
+        self.request_attempts: Sequence[Attempt] = ()
         self.attempts = 0
         self.outcome: pb.PutResponse | pb.DeleteResponse | Exception | None = None
+
+    @property
+    def may_have_written(self) -> bool:
+        return self.in_request and any(attempt.may_have_written for attempt in self.request_attempts)
+
+    def withdraw(self, error: QuorateError) -> bool:
+        """Ends the request if it still waits to be sent, and no caller has more time for it. Returns whether it has done so."""
+        last = self.request_attempts[-1] if self.request_attempts else None
+        if last is None or last.result is not None or last.deadline > self.target.deadline or self.may_have_written:
+            return False
+        last.end(copy.copy(error))
+        return True
 
     def settle(self, outcome: writes.WriteResponse | Exception) -> None:
         if not self.ready.done():
@@ -60,9 +77,9 @@ async def put(session: Session, target: Target, value: bytes) -> writes.WriteRes
     return await _in_turn(session, _Write("put", target, (value,)))
 
 
-async def add(session: Session, target: Target, items: Sequence[bytes]) -> None:
-    """Adds items to a set in their turn."""
-    await _in_turn(session, _Write("update_set", target, items))
+async def change_set(session: Session, target: Target, kind: Literal["add", "remove"], items: Sequence[bytes]) -> None:
+    """Adds or removes items in their turn."""
+    await _in_turn(session, _Write(kind, target, items))
 
 
 async def _in_turn(session: Session, write: _Write) -> writes.WriteResponse:
@@ -73,7 +90,7 @@ async def _in_turn(session: Session, write: _Write) -> writes.WriteResponse:
             await _wait(session, write)
         if write.outcome is None:
             if holds or not _start_group(session, write):
-                return await _send(session, write.operation, write.target, write.values)
+                return await _send(session, write.kind, write.target, write.values)
             await _wait(session, write)
     finally:
         lanes.leave(write)
@@ -98,20 +115,20 @@ async def _wait(session: Session, write: _Write) -> None:
         if not write.in_request:
             raise session.too_late(write.operation, write.target, write.began) from None
         write.outcome = write.target.error("DEADLINE", "no node has answered in time")
-        write.outcome.outcome_unknown = True
+        write.outcome.outcome_unknown = not write.withdraw(write.outcome)
         write.attempts = max(write.attempts, 1)
 
 
-async def _send(session: Session, operation: str, target: Target, values: Sequence[bytes]) -> writes.WriteResponse:
-    if operation == "put":
+async def _send(session: Session, kind: Kind, target: Target, values: Sequence[bytes]) -> writes.WriteResponse:
+    if kind == "put":
         return await writes.put(session, target, values[0])
-    await session.run(update_set_call(target, add=values))
-    return pb.PutResponse()  # An add returns nothing to its caller.
+    await session.run(update_set_call(target, add=values) if kind == "add" else update_set_call(target, remove=values))
+    return pb.PutResponse()  # A change of a set returns nothing to its caller.
 
 
 def _start_group(session: Session, holder: _Write) -> bool:
     """Hands the lane to a group of the holder and the like writes right behind it. Returns False if there are none."""
-    if holder.operation == "put" and not _can_skip_puts(session, holder.target):
+    if not (_can_skip_puts if holder.kind == "put" else _is_known_set)(session, holder.target):
         return False
     calls, items, item_bytes = 1, len(holder.values), sum(map(len, holder.values))
 
@@ -119,7 +136,7 @@ def _start_group(session: Session, holder: _Write) -> bool:
         nonlocal calls, items, item_bytes
         calls, items, item_bytes = calls + 1, items + len(write.values), item_bytes + sum(map(len, write.values))
         small = write.operation == "put" or (items <= MAX_GROUP_ITEMS and item_bytes <= MAX_GROUP_ITEM_BYTES)
-        return write.operation == holder.operation and write.target.options == holder.target.options and small and calls <= MAX_GROUP_CALLS
+        return write.kind == holder.kind and write.target.options == holder.target.options and small and calls <= MAX_GROUP_CALLS
 
     merged = session.state.lanes.merge(holder, fits)
     if merged is None:
@@ -128,6 +145,11 @@ def _start_group(session: Session, holder: _Write) -> bool:
     holder.ready = asyncio.get_running_loop().create_future()
     _Group(session, turn, members).start()
     return True
+
+
+def _is_known_set(session: Session, target: Target) -> bool:
+    """In any other bucket the request might be held, and then carry the items of a caller whose time has run out."""
+    return session.state.ring.types.get(target.bucket) is BucketType.SET
 
 
 def _can_skip_puts(session: Session, target: Target) -> bool:
@@ -146,7 +168,7 @@ class _Group:
         self._members = members
 
     def start(self) -> None:
-        serve = self._put_last if self._members[0].operation == "put" else self._add_all
+        serve = self._put_last if self._members[0].operation == "put" else self._send_all_items
         task = self._session.tasks.spawn(serve())
         task.add_done_callback(self._end)
         waiting = len(self._members)
@@ -178,7 +200,7 @@ class _Group:
                 member.attempts = last.attempts
                 member.settle(outcome)
 
-    async def _add_all(self) -> None:
+    async def _send_all_items(self) -> None:
         if not (waiting := self._waiting()):
             return
         outcome = await self._request(waiting)
@@ -193,18 +215,19 @@ class _Group:
 
     async def _request(self, senders: Sequence[_Write]) -> writes.WriteResponse | QuorateError:
         deadline = max(sender.target.deadline for sender in senders)
-        target = dataclasses.replace(senders[0].target, deadline=deadline, shared_attempts=0)
+        attempts: list[Attempt] = []
+        target = dataclasses.replace(senders[0].target, deadline=deadline, shared_attempts=attempts)
         for sender in senders:
-            sender.in_request = True
+            sender.in_request, sender.request_attempts = True, attempts
         outcome: writes.WriteResponse | QuorateError
         try:
-            outcome = await _send(self._session, senders[0].operation, target, [value for sender in senders for value in sender.values])
+            outcome = await _send(self._session, senders[0].kind, target, [value for sender in senders for value in sender.values])
         except QuorateError as error:
             outcome = error
         for sender in senders:
             # A caller whose time has just run out must still learn that its values may have been applied.
             sender.in_request = not isinstance(outcome, QuorateError) or outcome.outcome_unknown
-            sender.attempts += target.shared_attempts or 0
+            sender.attempts += len(attempts)
         return outcome
 
     def _end(self, task: asyncio.Task[None]) -> None:
@@ -213,5 +236,5 @@ class _Group:
         defect = None if task.cancelled() else task.exception()
         for member in self._waiting():
             error = member.target.error("CLIENT_CLOSED", "the client is closed")
-            error.outcome_unknown = member.in_request
+            error.outcome_unknown = member.may_have_written
             member.settle(defect if isinstance(defect, Exception) else error)

@@ -1,4 +1,4 @@
-"""The time by which a lease is measured."""
+"""The time by which a lease, or the silence of a connection, is measured."""
 
 import time
 from typing import NamedTuple, Self

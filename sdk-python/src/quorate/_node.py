@@ -2,6 +2,7 @@
 
 import asyncio
 import logging
+import math
 import time
 from collections import deque
 from collections.abc import Callable
@@ -18,6 +19,9 @@ from ._ticker import Ticker
 MAX_QUEUED = 4096
 CONNECT_TIMEOUT_SECONDS = 20.0
 RECONNECT_INTERVAL_SECONDS = 1.0
+MAX_REPLACE_INTERVAL_SECONDS = 30.0
+MAX_REPLACE_CONNECT_SECONDS = 4.0  #: Attempts wait for a replacement, although the old connection may work again.
+MAX_CONNECTIONS = 4  #: While so many are open for answers that they owe, a silent one is not replaced.
 RENEW_INTERVAL_SECONDS = 1.0
 RENEW_PATIENCE_SECONDS = 1.0
 GATHER_SECONDS = 0.001
@@ -50,7 +54,11 @@ class Node:
         self._current: Pipeline | None = None
         self._opening: Pipeline | None = None
         self._flush_scheduled = False
+        self._holding = False  # The queue has attempts that wait for a pong.
+        self._connections = 0
         self._reconnect_at = 0.0
+        self._replaced_at = -math.inf
+        self._replace_interval_seconds = RECONNECT_INTERVAL_SECONDS
         self._refused_token: str | None = None
         self._renew_at = 0.0
 
@@ -76,10 +84,35 @@ class Node:
             if self.down or self.pulse.lagging or self.pulse.share < FULL_SHARE:
                 self.reconnect()
         elif self.pulse.silent and not self._current.in_flight:
-            self.reconnect()  # No answer is due that would end the silence.
+            self.replace_if_silent()  # No outcome is due that would end the silence.
         elif self.pulse.lagging:
             self._current.close_if_stalled()
             self.pulse.ping(time.monotonic())
+
+    def doubt_unless_answered_since(self, moment: float) -> None:
+        if self._current and self._current.answered.monotonic < moment:
+            self._current.doubted = True
+
+    def ping_if_in_doubt(self) -> None:
+        if self._current and self._current.in_doubt:
+            self.pulse.ping(time.monotonic(), interval_seconds=0)
+
+    def replace_if_silent(self) -> None:
+        """Opens a connection beside one that the network may have forgotten. A node that is only paused still answers on the old one."""
+        now = time.monotonic()
+        if self._current is None or self._opening or not self.pulse.brings_nothing(now):
+            return
+        new_silence = self._current.answered.monotonic > self._replaced_at
+        if now < (self._reconnect_at if new_silence else self._replaced_at + self._replace_interval_seconds):
+            return
+        doubled = min(2 * self._replace_interval_seconds, MAX_REPLACE_INTERVAL_SECONDS)
+        self._replace_interval_seconds = RECONNECT_INTERVAL_SECONDS if new_silence else doubled
+        self._replaced_at = now
+        if self._connections >= MAX_CONNECTIONS:
+            self._state.client.counters["replacements_refused"] += 1
+            return
+        self._state.client.counters["replacements"] += 1
+        self._open(min(self._replace_interval_seconds, MAX_REPLACE_CONNECT_SECONDS))
 
     def reconnect(self) -> None:
         """Opens a new connection, at most once a second. The calls under way finish on the present one."""
@@ -104,7 +137,9 @@ class Node:
         pipeline.send(self._queue, self._state.ring.cluster_id)
 
     def on_answer(self, epoch: int) -> None:
-        if self._opening:
+        if self._holding:
+            self._send_queued()  # By its next turn, a blocked event loop could be in doubt again.
+        elif self._opening:
             self._schedule_flush()  # The lag for which attempts were held back may be over.
         if epoch > self._state.ring.epoch:
             self._refresh_ring(self)
@@ -138,8 +173,24 @@ class Node:
         self._send_queued()
 
     def _send_queued(self) -> None:
-        if self._queue and (pipeline := self._ready_pipeline()):
-            pipeline.send(self._queue, self._state.ring.cluster_id)
+        self._holding = False
+        if not self._queue or not (pipeline := self._ready_pipeline()):
+            return
+        held = self._take_cautious() if pipeline.in_doubt else ()
+        pipeline.send(self._queue, self._state.ring.cluster_id)
+        if held:
+            self._queue.extendleft(reversed(held))
+            self._holding = True
+            self.ping_if_in_doubt()
+
+    def _take_cautious(self) -> list[Attempt]:
+        """Other attempts may pass these, since a write holds the lane of its key."""
+        taken = [attempt for attempt in self._queue if attempt.cautious and attempt.result is None]
+        self._queue = deque(attempt for attempt in self._queue if not attempt.cautious)
+        for attempt in taken:
+            self._state.client.counters["attempts_held"] += not attempt.held
+            attempt.held = True
+        return taken
 
     def _ready_pipeline(self) -> Pipeline | None:
         """Returns the pipeline for the queued attempts, or None if they must wait for a new one."""
@@ -173,12 +224,15 @@ class Node:
             self._follow(self._opening.pulse)
 
     async def _run(self, pipeline: Pipeline, connect_seconds: float) -> None:
+        self._connections += 1
         try:
             cause = await pipeline.run(connect_seconds)
         except asyncio.CancelledError:
             self._current = self._opening = None
             self._fail_queued(ConnectionError("the client has stopped"))
             raise
+        finally:
+            self._connections -= 1
 
         if pipeline is self._opening:
             self._opening = None
@@ -197,8 +251,10 @@ class Node:
             self._fail_queued(cause)
         elif self._current.token != pipeline.token:
             self._keep_earlier_token(pipeline, cause)
-        elif self._queue and self.pulse.silent and isinstance(cause, TimeoutError):
-            self._open(RECONNECT_INTERVAL_SECONDS)
+        elif self.pulse.silent and isinstance(cause, TimeoutError) and self.address not in self._state.ring.members:
+            self._queue = deque(attempt for attempt in self._queue if attempt.result is None)
+            if self._queue:
+                self._open(RECONNECT_INTERVAL_SECONDS)  # A load balancer may choose another node this time.
 
     def _stop_waiting_for(self, pipeline: Pipeline) -> None:
         if pipeline is self._opening and self._current:

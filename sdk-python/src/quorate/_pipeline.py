@@ -15,6 +15,7 @@ from ._attempt import Attempt, Operation
 from ._batch import encode_operation
 from ._credentials import Credentials
 from ._errors import QuorateError, from_status, from_transport, from_unary_call
+from ._moment import Moment
 from ._order import FULL_SHARE
 from ._pulse import Pulse
 from ._tasks import Tasks
@@ -22,6 +23,7 @@ from ._ticker import Ticker
 
 NEXT_ADDRESS_SECONDS = 1
 RETIRED_GRACE_SECONDS = 1
+TRUST_SECONDS = 1.0
 STALL_SECONDS = grpc.PING_AFTER_SECONDS + grpc.PING_TIMEOUT_SECONDS
 MAX_BATCH_OPERATIONS = 1024
 MAX_BATCH_BYTES = 1 << 20
@@ -58,6 +60,8 @@ class Pipeline:
     def __init__(self, address: str, credentials: Credentials, tasks: Tasks, ticker: Ticker, events: PipelineEvents) -> None:
         self.pulse = Pulse()
         self.token = credentials.token
+        self.answered = Moment.now()  #: When the last greeting, pong or outcome came.
+        self.doubted = False  #: This puts the stream in doubt until the next of them.
         self._metadata = [] if self.token is None else [("authorization", f"Bearer {self.token}")]
         self._address = address
         self._credentials = credentials
@@ -71,6 +75,7 @@ class Pipeline:
         self._unary_calls = 0
         self._connected = False
         self._greeted = False
+        self._offers_pings = False
         self._retired = False
         self._opened_at = 0.0
         self._silent_since = 0.0
@@ -85,6 +90,11 @@ class Pipeline:
     @property
     def in_flight(self) -> int:
         return len(self._unanswered) + self._unary_calls
+
+    @property
+    def in_doubt(self) -> bool:
+        """Whether the node may have frozen since its last answer, or the network has forgotten the connection, and a ping would tell."""
+        return self._offers_pings and (self.doubted or self.answered.age() >= TRUST_SECONDS)
 
     async def run(self, connect_seconds: float) -> Exception:
         """Connects, lasts as long as the stream does, and returns why that has ended."""
@@ -201,6 +211,9 @@ class Pipeline:
         self.pulse.heard(now)
         self._time_millis, self._lead_millis, self._told_at = response.time_millis, response.lead_millis, now
         self.pulse.share = response.share if response.HasField("share") else FULL_SHARE
+        # A notice that nobody has asked for may have lain in the socket while this process was frozen.
+        if response.outcomes or response.pong or response.HasField("greeting"):
+            self.answered, self.doubted = Moment.now(), False
         if response.pong:
             self.pulse.ponged(self._ticker.looked_at, now)
         if response.outcomes:
@@ -217,9 +230,14 @@ class Pipeline:
             if outcome.HasField(attempt.operation):
                 attempt.end(getattr(outcome, attempt.operation))
             else:
-                attempt.end(from_status(self._address, outcome.error))
+                self._fail(attempt, from_status(self._address, outcome.error))
             del self._unanswered[operation_id]
         self._close_if_retired()
+
+    def _fail(self, attempt: Attempt, error: QuorateError) -> None:
+        if error.reason == "OVERLOADED":
+            self.pulse.overloaded_at = time.monotonic()
+        attempt.end(error)
 
     def _accept_greeting(self, greeting: "pb.PipelineResponse.Greeting", now: float) -> None:
         self._connect_timeout.reschedule(None)
@@ -227,6 +245,7 @@ class Pipeline:
         self._boot = greeting.boot
         self._cluster_id = greeting.cluster_id
         if greeting.pings:
+            self._offers_pings = True
             self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
         self._events.on_greeting(self)
 
@@ -244,7 +263,7 @@ class Pipeline:
         except TimeoutError:
             attempt.end(QuorateError("DEADLINE", f"{self._address} has not answered in time"))
         except (grpc.RpcError, DecodeError) as error:
-            attempt.end(from_unary_call(self._address, error))
+            self._fail(attempt, from_unary_call(self._address, error))
         except asyncio.CancelledError:
             attempt.end(QuorateError("CONNECTION_LOST", "the client has stopped"))
             raise

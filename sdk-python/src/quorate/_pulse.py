@@ -12,6 +12,7 @@ from ._order import FULL_SHARE, LAG_FLOOR_MILLIS
 PING_AFTER_SECONDS = 0.01
 PING_INTERVAL_SECONDS = 0.1
 SILENCE_SECONDS = 0.5
+OVERLOAD_SECONDS = 1.0
 
 
 class Pulse:
@@ -21,6 +22,7 @@ class Pulse:
         self.lag_millis = 0.0  #: This is infinite while the node is silent.
         self.share = FULL_SHARE
         self.ping_open = False
+        self.overloaded_at = -math.inf
         self._send_ping: Callable[[], None] | None = None
         self._heard_at = -math.inf
         self._silent_seconds = 0.0
@@ -43,15 +45,27 @@ class Pulse:
         """Whether a call that waits here may be better off at another node."""
         return self.lagging or self.share == 0
 
+    @property
+    def silent_at(self) -> float:
+        """When the node counts as silent if the last ping gets no answer."""
+        return self._pinged_at + self._lowest_seconds + SILENCE_SECONDS
+
+    def brings_nothing(self, now: float) -> bool:
+        """A busy node may owe a pong for long while it answers earlier operations. This one has sent nothing at all."""
+        return self.silent and now - self._heard_at >= SILENCE_SECONDS
+
+    def takes_free_moves(self, now: float) -> bool:
+        return not self.silent and now - self.overloaded_at >= OVERLOAD_SECONDS
+
     def start_pings(self, send_ping: Callable[[], None], greeting_seconds: float, now: float) -> None:
         """The first ping finds the distance of the node. Until its pong, the time that the greeting took stands in for that."""
         self._send_ping = send_ping
         self._lowest_seconds = greeting_seconds
         self.ping(now)
 
-    def ping(self, now: float) -> None:
+    def ping(self, now: float, interval_seconds: float = PING_INTERVAL_SECONDS) -> None:
         """Does nothing if the node offers no pings, a ping is open, or the last one is too recent."""
-        if self._send_ping and not self.ping_open and now - self._pinged_at >= PING_INTERVAL_SECONDS:
+        if self._send_ping and not self.ping_open and now - self._pinged_at >= interval_seconds:
             self.ping_open = True
             self._pinged_at = now
             self._send_ping()

@@ -77,7 +77,14 @@ class Router:
         nodes = self._allowed(route, addresses)
         for node in nodes:
             node.check()
-        return [node for node in nodes if not node.down and not node.pulse.silent]
+            if route.tried:
+                # All idle connections may have been forgotten together. The call lacks the time and the attempts to try each in turn.
+                node.ping_if_in_doubt()
+        answering = [node for node in nodes if not node.down and not node.pulse.silent]
+        if not answering:
+            for node in nodes:
+                node.replace_if_silent()
+        return answering
 
     def _allowed(self, route: Route, addresses: Iterable[str]) -> list[Node]:
         nodes = (self._nodes.get(address) or self._add(address) for address in addresses)

@@ -115,11 +115,8 @@ class Session:
 
     def report(self, operation: Operation, target: Target, began: float, attempts: int, error: QuorateError | None) -> None:
         """Tells the listener that a call has ended. The callers of a shared request do that themselves, each in its own context."""
-        if target.shared_attempts is not None:
-            target.shared_attempts += attempts
-            return
         listener = self.state.client.listener
-        if listener is None or operation in ("scan", "changes"):
+        if listener is None or target.shared_attempts is not None or operation in ("scan", "changes"):
             return
         duration = time.monotonic() - began
         event = CallEvent(
