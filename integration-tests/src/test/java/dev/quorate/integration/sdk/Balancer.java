@@ -6,14 +6,26 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A load balancer for TCP on this machine. New connections go to the port that the test has chosen last, and open ones stay where they are. Thread-safe. */
+/**
+ * A load balancer or NAT gateway for TCP on this machine. New connections go to the port that the test has chosen last, and open ones stay where they are.
+ * Thread-safe.
+ */
 final class Balancer implements AutoCloseable {
+    /** What becomes of a client's bytes on a forgotten connection. Those of the node are always dropped. */
+    enum Forgetting {
+        RESET,
+        SWALLOW
+    }
+
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new ArrayList<>();
+    private final Map<Socket, Forgetting> forgotten = new ConcurrentHashMap<>();
     private volatile int target;
 
     Balancer(int target) throws IOException {
@@ -27,6 +39,11 @@ final class Balancer implements AutoCloseable {
 
     void leadTo(int port) {
         target = port;
+    }
+
+    /** Forgets the open connections, and tells neither side. New ones work. */
+    synchronized void forget(Forgetting how) {
+        sockets.forEach(socket -> forgotten.put(socket, how));
     }
 
     private void accept() {
@@ -47,15 +64,25 @@ final class Balancer implements AutoCloseable {
         sockets.add(client);
         Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
         sockets.add(node);
-        threads.execute(() -> copy(client, node));
-        threads.execute(() -> copy(node, client));
+        threads.execute(() -> copy(client, node, true));
+        threads.execute(() -> copy(node, client, false));
     }
 
-    private static void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, boolean fromClient) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
-            from.getInputStream().transferTo(to.getOutputStream());
+            byte[] bytes = new byte[8192];
+            int count;
+            while ((count = from.getInputStream().read(bytes)) >= 0) {
+                Forgetting how = forgotten.get(from);
+                if (how == null) {
+                    to.getOutputStream().write(bytes, 0, count);
+                } else if (how == Forgetting.RESET && fromClient) {
+                    from.setSoLinger(true, 0);
+                    return;
+                }
+            }
         } catch (IOException endedAtEitherSide) {
             // Both sockets are closed, which is all that a load balancer does then.
         }

@@ -430,7 +430,12 @@ final class JavaDriver implements SdkDriver {
                                 step.texts("items"),
                                 item -> bucket.updateSetAsync(key, List.of(item), List.of(), step.writing()))
                         : fieldsOf(bucket.updateSet(key, step.texts("items"), List.of(), step.writing()));
-            case "remove" -> fieldsOf(bucket.updateSet(key, List.of(), step.texts("items"), step.writing()));
+            case "remove" ->
+                step.fields.has("apart")
+                        ? together(
+                                step.texts("items"),
+                                item -> bucket.updateSetAsync(key, List.of(), List.of(item), step.writing()))
+                        : fieldsOf(bucket.updateSet(key, List.of(), step.texts("items"), step.writing()));
             case "holder" ->
                 Collections.singletonMap(
                         "holder", bucket.leaseHolder(key, step.reading()).orElse(null));
@@ -527,6 +532,9 @@ final class JavaDriver implements SdkDriver {
                 .toList();
         Map<String, Object> result = listed(step, entries);
         result.put("position", scan.token().toString());
+        if (step.fields.has("parts")) {
+            result.put("parts", JavaPartitionSteps.partsOf(entries));
+        }
         return result;
     }
 
@@ -572,6 +580,8 @@ final class JavaDriver implements SdkDriver {
             entries.put(entry.key(), entry.isPresent() ? values : null);
         }
         return Map.of(
+                "parts",
+                step.fields.has("parts") ? JavaPartitionSteps.partsOf(page) : Map.of(),
                 "entries",
                 entries,
                 "cursor",

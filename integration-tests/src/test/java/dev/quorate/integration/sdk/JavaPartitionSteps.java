@@ -1,5 +1,6 @@
 package dev.quorate.integration.sdk;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -13,12 +14,15 @@ import dev.quorate.sdk.PartitionPage;
 import dev.quorate.sdk.PartitionQuery;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.ScanEntry;
 import dev.quorate.sdk.SortKey;
+import dev.quorate.sdk.WatchPage;
 import dev.quorate.sdk.WriteOptions;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -157,8 +161,29 @@ final class JavaPartitionSteps<T> {
     }
 
     private List<JsonPrimitive> sortKeys(Stream<PartitionEntry<T>> entries) {
-        return entries.map(PartitionEntry::sortKey)
-                .map(key -> key.isNumber() ? new JsonPrimitive(key.number()) : new JsonPrimitive(key.toString()))
-                .toList();
+        return entries.map(entry -> toJson(entry.sortKey())).toList();
+    }
+
+    static JsonObject partsOf(List<ScanEntry<String>> entries) {
+        JsonObject parts = new JsonObject();
+        entries.forEach(entry -> parts.add(entry.key(), pair(entry.partitionKey(), entry.sortKey())));
+        return parts;
+    }
+
+    static JsonObject partsOf(WatchPage<?> page) {
+        JsonObject parts = new JsonObject();
+        page.entries().forEach(entry -> parts.add(entry.key(), pair(entry.partitionKey(), entry.sortKey())));
+        return parts;
+    }
+
+    private static JsonArray pair(Optional<String> partitionKey, Optional<SortKey> sortKey) {
+        JsonArray pair = new JsonArray();
+        pair.add(partitionKey.orElse(null));
+        pair.add(sortKey.map(JavaPartitionSteps::toJson).orElse(null));
+        return pair;
+    }
+
+    private static JsonPrimitive toJson(SortKey key) {
+        return key.isNumber() ? new JsonPrimitive(key.number()) : new JsonPrimitive(key.toString());
     }
 }

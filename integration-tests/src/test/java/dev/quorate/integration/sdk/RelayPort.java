@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The port of a {@link Relay} for one node. */
 final class RelayPort implements AutoCloseable {
@@ -65,6 +66,7 @@ final class RelayPort implements AutoCloseable {
     /** Completed when answers that are held may go on. */
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
+    private volatile @Nullable Balancer gateway;
     private volatile String nodeId = "";
     private volatile int share = FULL_SHARE;
 
@@ -91,7 +93,15 @@ final class RelayPort implements AutoCloseable {
     }
 
     String address() {
-        return "127.0.0.1:" + number();
+        Balancer before = gateway;
+        return before == null ? "127.0.0.1:" + number() : before.address();
+    }
+
+    /** Clients get the address of a NAT gateway from now on. The caller closes it. */
+    Balancer openGateway() throws IOException {
+        Balancer opened = new Balancer(number());
+        gateway = opened;
+        return opened;
     }
 
     int number() {

@@ -21,6 +21,7 @@ record Situation(String name, List<Line> lines) {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final String ARROW = " -> ";
     private static final String REPEATED_WRITES = "Types: writes of latest values and of sets go on at another node";
+    private static final List<String> BUCKET_OF_EACH_TYPE = List.of("default", "profiles", "names", "views", "carts");
     private static final Pattern THOUSANDS = Pattern.compile("many: \\d{4}");
     private static final Pattern SLOW_OR_ELSEWHERE = Pattern.compile("wait: |ttl: \\d{4}\\b|%SECURE|%NOBODY");
     private static final Pattern REASON =
@@ -173,6 +174,7 @@ record Situation(String name, List<Line> lines) {
             List<String> lines = text.lines()
                     .skip(1)
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .flatMap(Situation::forEachType)
                     .toList();
             Stream<String> steps = !text.contains("%REASON")
                     ? lines.stream()
@@ -186,6 +188,12 @@ record Situation(String name, List<Line> lines) {
             all.add(new Situation(name, steps.map(Line::new).toList()));
         }
         return all;
+    }
+
+    private static Stream<String> forEachType(String line) {
+        return line.contains("%TYPE")
+                ? BUCKET_OF_EACH_TYPE.stream().map(bucket -> line.replace("%TYPE", bucket))
+                : Stream.of(line);
     }
 
     private static boolean reachesClients(String reason) {

@@ -1,5 +1,7 @@
 package dev.quorate.integration.sdk;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -12,6 +14,7 @@ import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -37,6 +40,9 @@ final class SituationRun implements AutoCloseable {
     /** Rivals pause for at most 600 ms in all between their five tries. Such pauses do not part them if the calls take much longer. */
     private static final int SLOW_DRAW_MILLIS = 1500;
 
+    /** Twice the time for which SDKs trust a connection, since a client may read its last pong late. */
+    private static final Duration SILENCE = Duration.ofSeconds(2);
+
     private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
     private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
     private static final Pattern KEY_AT = Pattern.compile("%KEY\\((\\w+),(\\d+)\\)");
@@ -53,6 +59,8 @@ final class SituationRun implements AutoCloseable {
     private final Set<String> clientsOfTheRelay = new HashSet<>();
     private final Set<String> scanned = new HashSet<>();
     private final JsonObject copy = new JsonObject();
+    private final JsonObject watchedParts = new JsonObject();
+    private final List<Balancer> gateways = new ArrayList<>();
     private JsonObject used = new JsonObject();
     private long lastVersion;
     private int calledKeys;
@@ -143,6 +151,7 @@ final class SituationRun implements AutoCloseable {
     private void balance(RelayPort port) throws IOException {
         if (balancer == null) {
             balancer = new Balancer(port.number());
+            gateways.add(balancer);
             placeholders.put("%BALANCER", balancer.address());
         }
         balancer.leadTo(port.number());
@@ -193,6 +202,18 @@ final class SituationRun implements AutoCloseable {
                 return result;
             }
             case "balance" -> balance(portOf(fields.get("node")));
+            case "freeze" -> portOf(fields.get("node")).suffer(Relay.Fault.FREEZE);
+            // The silence is the fault, and the drivers' clocks cannot be moved.
+            case "idle" -> await().pollDelay(SILENCE).until(() -> true);
+            case "nat" -> {
+                for (ClusterNode node : cluster.nodes()) {
+                    gateways.add(relay.portOf(node.clientAddress()).openGateway());
+                }
+            }
+            case "forget" -> {
+                var how = Balancer.Forgetting.valueOf(fields.get("then").getAsString());
+                gateways.forEach(gateway -> gateway.forget(how));
+            }
             case "calls" -> {
                 return calls(fields.get("node").getAsString());
             }
@@ -370,6 +391,10 @@ final class SituationRun implements AutoCloseable {
         });
         page.addProperty("size", copy.size());
         page.add("copy", copy);
+        if (page.has("parts")) {
+            page.getAsJsonObject("parts").asMap().forEach(watchedParts::add);
+            page.add("parts", watchedParts);
+        }
     }
 
     private void compareVersion(JsonObject result) {
@@ -428,8 +453,8 @@ final class SituationRun implements AutoCloseable {
             for (String client : List.copyOf(clients)) {
                 ask("close", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
             }
-            if (balancer != null) {
-                balancer.close();
+            for (Balancer gateway : gateways) {
+                gateway.close();
             }
         } catch (IOException ended) {
             failure = Objects.requireNonNullElse(failure, "close\n    " + ended.getMessage());
