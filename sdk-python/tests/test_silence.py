@@ -64,6 +64,32 @@ class FreeMoveTest(VirtualTestCase):
         await self.assert_fails(self.default.get("refused"), "OVERLOADED")
         self.assertAlmostEqual(await waiting, 1.4, delta=0.2)
 
+    async def get_with_a_refused_hedge(self, *, reserve: int) -> asyncio.Task[float]:
+        await self.connected()
+        self.enterContext(mock.patch("quorate._retry.RESERVE_RETRIES", reserve))
+        self.a.freeze()
+        self.b.refuse = lambda request: "OVERLOADED" if request.key == b"key" else None
+        return asyncio.create_task(self.seconds_of(self.default.get("key")))
+
+    async def test_a_call_whose_hedge_was_refused_still_has_its_free_move(self) -> None:
+        get = await self.get_with_a_refused_hedge(reserve=1)
+        self.assertAlmostEqual(await get, 0.6, delta=0.1)
+        self.assertEqual((self.counts(), self.client.counters["free_moves"]), ([1, 1, 1], 1))
+
+    async def test_a_call_whose_hedge_was_refused_leaves_a_node_that_is_killed_later(self) -> None:
+        get = await self.get_with_a_refused_hedge(reserve=1)
+        self.later(0.3, self.a.connections[-1].close)
+        self.assertAlmostEqual(await get, 0.3, delta=0.02)
+
+    async def test_a_call_whose_free_hedge_was_refused_goes_on_when_the_budget_recovers(self) -> None:
+        get = await self.get_with_a_refused_hedge(reserve=0)
+        self.later(1, self.enterContext, mock.patch("quorate._retry.RESERVE_RETRIES", 1))
+        self.assertAlmostEqual(await get, 1.1, delta=0.1)
+
+    async def test_a_call_whose_free_hedge_was_refused_sends_nothing_more_without_budget(self) -> None:
+        await self.assert_fails(await self.get_with_a_refused_hedge(reserve=0), "OVERLOADED")
+        self.assertEqual((self.counts(), self.client.counters["retries_refused"]), ([1, 1, 0], 1))
+
 
 class HeldWriteTest(VirtualTestCase):
     def freeze_all(self) -> None:
@@ -133,6 +159,47 @@ class HeldWriteTest(VirtualTestCase):
         await self.views.increment("key")
         self.assertEqual(self.counts(), [0, 1, 0])
 
+    async def assert_a_write_avoids_the_first_owner_after_a_suspension(self) -> None:
+        self.a.thaw()  # What the node owes now lies in the socket.
+        self.a.freeze()
+        self.suspended += 60
+        await asyncio.sleep(0.01)
+        self.forget()
+        await self.views.increment("key")
+        self.assertEqual(self.counts(), [0, 1, 0])
+
+    async def test_a_pong_from_before_a_suspension_does_not_end_a_silence(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        await self.cancel_soon(self.views.increment("held"))
+        await self.assert_a_write_avoids_the_first_owner_after_a_suspension()
+
+    async def test_an_outcome_that_no_call_waits_for_does_not_end_a_silence(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        await self.cancel_soon(self.default.get("sent"))
+        await self.assert_a_write_avoids_the_first_owner_after_a_suspension()
+
+    async def cancel_soon(self, call: Awaitable[object]) -> None:
+        with self.assertRaises(TimeoutError):
+            await asyncio.wait_for(call, 0.002)
+
+    async def test_a_node_whose_pongs_take_seconds_still_gets_writes(self) -> None:
+        self.nodes, self.replicas = [self.b], 1
+        self.b.hop_seconds = 2
+        await self.default.get("first", timeout=60)
+        await asyncio.sleep(30)
+        self.assertAlmostEqual(await self.seconds_of(self.views.increment("key", timeout=60)), 8, delta=0.1)
+        await asyncio.sleep(30)
+        await self.cancel_soon(self.views.increment("held"))
+        self.assertAlmostEqual(await self.seconds_of(self.views.increment("key", timeout=60)), 12, delta=0.1)
+
+    async def test_a_held_write_that_moves_counts_as_one_attempt(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        await self.views.increment("key")
+        self.assertEqual((self.counts(), self.heard[0].attempts), ([0, 1, 0], 1))
+
     async def test_nothing_is_held_for_a_node_without_pings(self) -> None:
         self.a.offers_pings = False
         await self.connected()
@@ -152,7 +219,22 @@ class HeldWriteTest(VirtualTestCase):
         await self.default.put("key", "first")
         await self.connected()
         self.freeze_all()
-        return [asyncio.create_task(self.default.put("key", "v", timeout=timeout)) for timeout in (0.1, 2.005, 2.005)]
+        return [asyncio.create_task(self.default.put("key", value, timeout=0.1 if value == "a" else 2.005)) for value in "abc"]
+
+    async def test_a_combined_put_that_is_cancelled_while_it_is_held_is_not_sent(self) -> None:
+        puts = await self.hold_a_group()
+        self.later(0.3, puts[2].cancel)
+        for node in self.nodes:
+            self.later(0.4, node.thaw)
+        self.assertEqual(await outcomes(*puts), ["DEADLINE", "ok", "CancelledError"])
+        self.assertEqual([request.value for node in self.nodes for request in node.requests], [b"b"])
+
+    async def test_combined_puts_that_move_while_they_are_held_count_as_one_attempt(self) -> None:
+        puts = await self.hold_a_group()
+        self.balanced = [self.b] * 10  # A seed that refuses its connection would count.
+        self.later(1, self.a.thaw)
+        self.assertEqual(await outcomes(*puts), ["DEADLINE", "ok", "ok"])
+        self.assertEqual([event.attempts for event in self.heard[1:]], [1, 1])
 
     async def test_combined_puts_that_are_held_have_a_known_outcome_at_their_deadline(self) -> None:
         self.assertEqual(await outcomes(*await self.hold_a_group()), ["DEADLINE"] * 3)

@@ -1,6 +1,10 @@
+import asyncio
 import unittest
 
+from virtual_cluster import VirtualTestCase
+
 import quorate
+from quorate import _messages as pb
 from quorate._watch import hash_range
 
 
@@ -19,3 +23,40 @@ class WatchTest(unittest.TestCase):
     def test_a_part_outside_its_count_is_refused(self) -> None:
         for part in ((4, 4), (-1, 4), (0, 0), (0.5, 2), 3):
             self.assertRaisesRegex(ValueError, "part must be", self.bucket.watch, part=part)
+
+
+class SeparatorTest(VirtualTestCase):
+    async def serve_pages(self, *, ring_refusals: int = 0) -> None:
+        await self.connected()
+        for node in self.nodes:
+            node.page = pb.ChangesResponse(entries=[{"key": b"a/b"}], cursor=b"next").SerializeToString()
+            node.ring_refusals = ["OVERLOADED"] * ring_refusals
+
+    def create(self, bucket: str) -> None:
+        for node in self.nodes:
+            node.new_buckets = [{"name": bucket, "id": 100, "n": 3, "separator": b"/"}]
+
+    async def partition_key(self, watch: quorate.AsyncWatch[str]) -> object:
+        return (await anext(watch)).entries[0].partition_key
+
+    async def test_the_known_ring_serves_until_a_node_sends_its_own(self) -> None:
+        await self.serve_pages(ring_refusals=2)
+        self.create("default")
+        watch = self.default.watch()
+        self.assertEqual([await self.partition_key(watch) for _ in range(2)], [None, "a"])
+
+    async def test_a_watch_asks_until_a_ring_has_its_bucket(self) -> None:
+        await self.serve_pages(ring_refusals=4)
+        self.later(2, self.create, "new")
+        self.assertEqual(await self.partition_key(self.client.bucket("new").watch()), "a")
+
+    async def test_a_watch_stops_asking_at_its_deadline(self) -> None:
+        await self.serve_pages()
+        failure = self.assert_fails(anext(self.client.bucket("dropped").watch(timeout=3)), "BUCKET_NOT_FOUND")
+        self.assertAlmostEqual(await self.seconds_of(failure), 2.87, delta=0.13)
+
+    async def test_a_ring_that_another_call_has_fetched_meanwhile_is_not_enough(self) -> None:
+        await self.serve_pages()
+        self.later(0.0025, self.create, "default")
+        keys = await asyncio.gather(*(self.partition_key(bucket.watch()) for bucket in (self.profiles, self.default)))
+        self.assertEqual(keys, [None, "a"])

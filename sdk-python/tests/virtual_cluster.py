@@ -56,6 +56,9 @@ class VirtualNode:
         self.expiries: list[int] = []  # The values expire at these seconds. If this is empty, they never do.
         self.reports: list[dict[str, object]] = []  # The next puts get these reports, and later ones are alone.
         self.page_refusals: list[str] = []  # The next pages fail for these reasons.
+        self.page = b""  # The later ones get this encoded response.
+        self.ring_refusals: list[str] = []  # The next requests for the ring fail for these reasons.
+        self.new_buckets: list[dict[str, object]] = []  # Only this node lists these.
         self.requests: list[Any] = []  # These have arrived, even if the node is frozen.
         self.pings: list[float] = []
         self.connections: list[VirtualConnection] = []
@@ -133,11 +136,14 @@ class VirtualConnection:
         await asyncio.wait_for(answered.wait(), timeout_seconds)
         if not self.accepts_calls:
             raise RpcError("closed")
+        if refusals := self._node.ring_refusals if "Topology" in method else self._node.page_refusals:
+            raise RpcError("refused by the test", refusal(refusals.pop(0)).SerializeToString())
         if "Topology" in method:
-            return pb.GetTopologyResponse(topology=self._topology).SerializeToString()
-        if self._node.page_refusals:
-            raise RpcError("refused by the test", refusal(self._node.page_refusals.pop(0)).SerializeToString())
-        return b""
+            response = pb.GetTopologyResponse(topology=self._topology)
+            for bucket in self._node.new_buckets:
+                response.topology.buckets.add(**bucket)
+            return response.SerializeToString()
+        return self._node.page
 
     def close(self, reason: str = "closed") -> None:
         self.accepts_calls = False

@@ -15,7 +15,7 @@ from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
 from ._options import Options
-from ._retry import REDIRECTS, Failure, Next, Situation, decide
+from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
 from ._ticker import PATIENCE_SECONDS, TICK_SECONDS, is_overdue
@@ -76,6 +76,7 @@ class Call(Generic[Response]):
         self._request = request
         self._retries = retries
         self._attempts: list[Attempt] = []  # There is one for each node in `tried`.
+        self._unsent_moves = 0
         self._moved_free_at: float | None = None
         self._unreachable: tuple[Node, ...] = ()
         self._failures = 0
@@ -84,6 +85,11 @@ class Call(Generic[Response]):
         self._renewed = False  # The write has gone on under a new request id.
         self._unsettled: QuorateError | None = None  # This is the first failure after which the write may have been applied.
         self._only_boot: int | None = None
+
+    @property
+    def attempt_count(self) -> int:
+        """An attempt that has moved before it was sent counts once. `tried` has both nodes, so that the call avoids the one it has left."""
+        return len(self.tried) - self._unsent_moves
 
     async def run(self, router: Router, first: Node | None = None) -> Response:
         """Returns the response, or raises QuorateError. If `first` is given, that node is asked before all others."""
@@ -186,8 +192,7 @@ class Call(Generic[Response]):
 
     def _review(self, router: Router, node: Node, attempt: Attempt, now: float) -> Node | None:
         """Looks for a better node than the one at which the attempt waits, and returns it if the call goes on there."""
-        # Reviews become rarer, so that thousands of calls at a frozen node do not keep the event loop busy.
-        attempt.review_at = now + max(TICK_SECONDS, (now - attempt.since) / 3)
+        attempt.review_at = _next_review(attempt.since, now)
         sent = attempt.boot is not None
         # A node whose success came too late can serve a write with a window again.
         may_return = attempt.until != 0 and self._hedged is not None and self._hedged[1].result is not None
@@ -195,6 +200,9 @@ class Call(Generic[Response]):
         if not sent and self._only_boot is None:
             if better:
                 attempt.end(QuorateError("INTERRUPTED", "the call has moved to another node"))
+                self._unsent_moves += 1
+                if self.target.shared_attempts is not None:
+                    self.target.shared_attempts.remove(attempt)
             return better
 
         due_at = attempt.since + self._patience_seconds(router, attempt)
@@ -341,14 +349,38 @@ class Call(Generic[Response]):
             at_owner=self._is_owner(router, node),
         )
 
-    async def _retry(self, router: Router, failed: Node, failure: Failure) -> Node | None:
-        """Returns the node for the next attempt when that is due, or None if the call ends."""
-        free = failure.reason == "CONNECTION_LOST" and self._only_boot is None and self._may_move_free(router.choose(self._route()))
+    def _earlier_connection_is_dead(self) -> bool:
+        if self._hedged is None:
+            return False
+        earlier = self._hedged[1]
+        if isinstance(earlier.result, QuorateError):
+            return earlier.result.reason == "CONNECTION_LOST"
+        return earlier.pulse.brings_nothing(time.monotonic())
+
+    def _decide_and_pay(self, router: Router, failed: Node, failure: Failure) -> Decision:
+        lost = failure.reason == "CONNECTION_LOST"
+        # Choosing also pings the quiet owners, which shows whether the node of the earlier attempt has frozen since the hedge.
+        to = router.choose(self._route()) if self._only_boot is None and (lost or self._hedged) else None
+        free = (lost or self._earlier_connection_is_dead()) and self._may_move_free(to)
         decision = decide(self._situation(router, failed, failure, free=free), failure)
         if decision.costs_budget:
             self._pay(router, free=free)
+        return decision
+
+    async def _retry(self, router: Router, failed: Node, failure: Failure) -> Node | None:
+        """Returns the node for the next attempt when that is due, or None if the call ends."""
+        failed_at = time.monotonic()
+        decision = self._decide_and_pay(router, failed, failure)
+        if decision.next is Next.OUT_OF_BUDGET:
+            router.state.client.counters["retries_refused"] += 1
+        # The call has to wait for its earlier attempt anyway. Meanwhile the budget may recover, or that attempt's node may turn out dead.
+        while decision.next is Next.OUT_OF_BUDGET and self._hedged and self._hedged[1].result is None:
+            await self._wait_for_earlier(self._hedged[1], min(_next_review(failed_at, time.monotonic()), self.target.deadline))
+            if self._earlier_has_won() or router.state.client.closed:
+                return None
+            decision = self._decide_and_pay(router, failed, failure)
         if decision.delay_seconds:
-            until = time.monotonic() + decision.delay_seconds
+            until = failed_at + decision.delay_seconds
             if self._hedged:
                 await self._wait_for_earlier(self._hedged[1], until)
             if not self._earlier_has_won():
@@ -359,9 +391,12 @@ class Call(Generic[Response]):
             case Next.SAME_BOOT:
                 # The ring may have changed during the delay.
                 return failed if self._is_owner(router, failed) else None
-            case Next.OUT_OF_BUDGET:
-                router.state.client.counters["retries_refused"] += 1
         return None
+
+
+def _next_review(since: float, now: float) -> float:
+    """Reviews become rarer, so that thousands of calls at a frozen node do not keep the event loop busy."""
+    return now + max(TICK_SECONDS, (now - since) / 3)
 
 
 def _no_answer(node: Node) -> QuorateError:

@@ -109,6 +109,10 @@ async def _wait(session: Session, write: _Write) -> None:
     try:
         async with asyncio.timeout(write.target.deadline - time.monotonic()):
             await write.ready
+    except asyncio.CancelledError:
+        if write.kind == "put":  # Its request carries no other value, and the group goes on with the put before it.
+            write.withdraw(write.target.error("INTERRUPTED", "the call was cancelled"))
+        raise
     except TimeoutError:
         if write.outcome is not None:
             return

@@ -19,7 +19,7 @@ class CallEvent:
         key: The key, or the prefix of a query. Bytes that are not UTF-8 are decoded with `surrogateescape`.
         started_at: When the call began, in the seconds of `time.time()`.
         duration: How many seconds it took.
-        attempts: How often the client has tried a node.
+        attempts: How often the client has tried a node. An attempt that moves to another node before it is sent counts once.
         error: Why the call has failed, or None.
     """
 

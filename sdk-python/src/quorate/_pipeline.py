@@ -60,8 +60,8 @@ class Pipeline:
     def __init__(self, address: str, credentials: Credentials, tasks: Tasks, ticker: Ticker, events: PipelineEvents) -> None:
         self.pulse = Pulse()
         self.token = credentials.token
-        self.answered = Moment.now()  #: When the last greeting, pong or outcome came.
-        self.doubted = False  #: This puts the stream in doubt until the next of them.
+        self.answered = Moment.now()  #: When the last sign of life came.
+        self.doubted = False  #: This puts the stream in doubt until the next one.
         self._metadata = [] if self.token is None else [("authorization", f"Bearer {self.token}")]
         self._address = address
         self._credentials = credentials
@@ -77,6 +77,7 @@ class Pipeline:
         self._greeted = False
         self._offers_pings = False
         self._retired = False
+        self._pinged = self.answered
         self._opened_at = 0.0
         self._silent_since = 0.0
         self._time_millis = self._lead_millis = 0  # The last message has told these. Nodes up to release 1.1.0 do not.
@@ -211,8 +212,7 @@ class Pipeline:
         self.pulse.heard(now)
         self._time_millis, self._lead_millis, self._told_at = response.time_millis, response.lead_millis, now
         self.pulse.share = response.share if response.HasField("share") else FULL_SHARE
-        # A notice that nobody has asked for may have lain in the socket while this process was frozen.
-        if response.outcomes or response.pong or response.HasField("greeting"):
+        if self._is_sign_of_life(response):
             self.answered, self.doubted = Moment.now(), False
         if response.pong:
             self.pulse.ponged(self._ticker.looked_at, now)
@@ -234,6 +234,18 @@ class Pipeline:
             del self._unanswered[operation_id]
         self._close_if_retired()
 
+    def _is_sign_of_life(self, response: pb.PipelineResponse) -> bool:
+        """A message that no call has waited for may have lain in the socket while this process was frozen between two calls."""
+        waiting = self._ticker.waiting
+        for outcome in response.outcomes:
+            if self._unanswered.get(outcome.id) in waiting:
+                return True
+        if not response.pong:
+            return response.HasField("greeting")
+        # A held write has waited since before its second ping at the latest, so even the slowest node gets writes.
+        awaited = (attempt.pulse is self.pulse and attempt.since <= self._pinged.monotonic for attempt in waiting)
+        return self._pinged.age() < TRUST_SECONDS or any(awaited)
+
     def _fail(self, attempt: Attempt, error: QuorateError) -> None:
         if error.reason == "OVERLOADED":
             self.pulse.overloaded_at = time.monotonic()
@@ -251,6 +263,7 @@ class Pipeline:
 
     def _send_ping(self) -> None:
         if not self._stream.ended.done():
+            self._pinged = Moment.now()
             self._connection.send(self._stream, b"")
             self._ticker.time_ping(self.pulse)
 

@@ -64,10 +64,10 @@ class Session:
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)
-            self.report(call.operation, target, began, len(call.tried), error)
+            self.report(call.operation, target, began, call.attempt_count, error)
             raise
         if self.state.client.listener is not None:
-            self.report(call.operation, target, began, len(call.tried), None)
+            self.report(call.operation, target, began, call.attempt_count, None)
         return response
 
     def lane(self, operation: Operation, target: Target) -> AbstractAsyncContextManager[None]:
@@ -81,11 +81,14 @@ class Session:
         self.report(operation, target, began, 0, error)
         return error
 
-    async def fetch_ring(self, deadline: float, first: Node | None = None, known_epoch: int = 0) -> None:
-        """Replaces the ring, unless another task does so meanwhile. A node whose ring has `known_epoch` sends none."""
+    async def fetch_ring(self, deadline: float, first: Node | None = None, known_epoch: int = 0, *, always: bool = False) -> None:
+        """Replaces the ring, unless another task does so meanwhile. A node whose ring has `known_epoch` sends none.
+
+        With `always`, the other task's ring is not enough, since it may come from a node that lags behind `first`.
+        """
         known = self.state.ring
         async with self._fetches.hold(None, deadline, lambda: QuorateError("DEADLINE", "no node has sent the ring in time")):
-            if self.state.ring is not known:
+            if self.state.ring is not known and not always:
                 return
             request = pb.GetTopologyRequest(known_epoch=known_epoch)
             call: Call[pb.GetTopologyResponse] = Call("topology", request, Target("", b"", deadline, {}))

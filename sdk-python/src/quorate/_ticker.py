@@ -3,6 +3,7 @@
 import asyncio
 import math
 import time
+from collections.abc import Collection
 
 from ._attempt import Attempt
 from ._pulse import PING_AFTER_SECONDS, Pulse
@@ -38,6 +39,10 @@ class Ticker:
         self._pinging: set[Pulse] = set()
         self._ticking = False
         self._pause: asyncio.TimerHandle | None = None
+
+    @property
+    def waiting(self) -> Collection[Attempt]:
+        return self._waiting
 
     def wait(self, attempt: Attempt) -> asyncio.Future[None]:
         """Returns a future that completes when the attempt ends or needs attention. The caller then calls `clear`."""

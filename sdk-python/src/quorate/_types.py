@@ -63,7 +63,7 @@ async def resolve_empty_context(session: Session, target: Target) -> None:
 async def checked_placement(session: Session, target: Target, node: Node | None, call: str) -> Placement:
     """Checks the ring with the node that has served a page. A bucket that was made anew has other hashes, and maybe another separator."""
     known = session.state.ring
-    await session.fetch_ring(target.deadline, node, known.epoch if target.bucket in known.buckets else 0)
+    await session.fetch_ring(target.deadline, node, known.epoch if target.bucket in known.buckets else 0, always=True)
     if placement := session.state.ring.buckets.get(target.bucket):
         return placement
     error = target.error("BUCKET_NOT_FOUND", f"the bucket {target.bucket!r} was created or dropped as its {call} began; try again")

@@ -1,5 +1,6 @@
 """Follows the changes of a bucket page by page."""
 
+import asyncio
 import copy
 import time
 from collections.abc import AsyncIterator, Callable, Iterator
@@ -10,9 +11,11 @@ from . import _background as background
 from . import _messages as pb
 from ._call import PERSISTENT, Call, Target
 from ._codecs import Codec, Merged, T
+from ._errors import QuorateError
 from ._node import Node
 from ._requests import read_options
 from ._results import Versioned, to_entry
+from ._session import REFRESH_PAUSE_SECONDS
 from ._sessions import Sessions
 from ._types import checked_placement
 from ._watch_position import WatchPosition, format_cursor
@@ -58,7 +61,7 @@ class Feed(Generic[T]):
     new_target: Callable[[], Target]
     first_hash: bytes
     last_hash: bytes
-    separator: bytes | None = None  #: This is None until the first entry has come.
+    separator: bytes | None = None  #: This is None until the first entry has come, and a node has confirmed the ring.
 
     async def read(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
         # The feed's cursor is taken before the scan, so that it covers the changes during the scan.
@@ -96,9 +99,22 @@ class Feed(Generic[T]):
     async def _entries(self, page: pb.ScanResponse | pb.ChangesResponse, node: Node | None) -> list[Versioned[T]]:
         if not page.entries:
             return []
-        if self.separator is None:
-            self.separator = (await checked_placement(self.sessions.current(), self.new_target(), node, "watch")).separator
-        return [to_entry(self.codec, entry, self.separator) for entry in page.entries]
+        separator = await self._learn_separator(node) if self.separator is None else self.separator
+        return [to_entry(self.codec, entry, separator) for entry in page.entries]
+
+    async def _learn_separator(self, node: Node | None) -> bytes:
+        """If the check of the ring fails, the ring serves this page as it is. If it lacks the bucket, the check is repeated."""
+        session, target = self.sessions.current(), self.new_target()
+        while self.separator is None:
+            try:
+                self.separator = (await checked_placement(session, target, node, "watch")).separator
+            except QuorateError as error:
+                if placement := session.state.ring.buckets.get(target.bucket):
+                    return placement.separator
+                if not error.retryable or time.monotonic() + REFRESH_PAUSE_SECONDS >= target.deadline:
+                    raise
+                await asyncio.sleep(REFRESH_PAUSE_SECONDS)
+        return self.separator
 
 
 class Progress(Generic[T]):
