@@ -26,6 +26,12 @@ type attempt struct {
 	deadline time.Time
 	// pinnedTo, if set, is the only start of the node that may get the request.
 	pinnedTo *bootID
+	// needsProof is true if the call could not leave a node that hangs. It is held until the node has just answered.
+	needsProof bool
+	// departure is nil unless several writes share the request.
+	departure *departure
+	// outlived is true once the attempt has stayed in the queue beyond a connection. The node's lock guards it.
+	outlived bool
 	// windows is nil unless the attempt may write a latest value or a set.
 	windows *attemptWindows
 	// until is the end of its window, if it was sent with one.
@@ -34,7 +40,7 @@ type attempt struct {
 	extraMillis atomic.Int64
 
 	state atomic.Int32
-	// stream is the pulse of the stream that has taken the attempt. It is nil until then.
+	// stream is the pulse of the stream that has taken or holds the attempt. It is nil until then.
 	stream atomic.Pointer[pulse]
 	// sentAt is the time of [Client.now] at which that stream has taken it.
 	sentAt atomic.Int64
@@ -81,6 +87,12 @@ func (a *attempt) isUnsent() bool {
 	return a != nil && a.state.Load() == attemptQueued
 }
 
+// isStranded reports whether the attempt is on a stream that ails, and that its node no longer uses.
+func (a *attempt) isStranded(now time.Duration) bool {
+	stream := a.stream.Load()
+	return stream != nil && stream != a.node.pulse.Load() && stream.ails(now)
+}
+
 // sentTime is only for an attempt that was sent.
 func (a *attempt) sentTime() time.Time {
 	return a.node.client.created.Add(time.Duration(a.sentAt.Load()))
@@ -92,6 +104,10 @@ func (a *attempt) unanswered() *Error {
 
 func (a *attempt) isAbandoned() bool {
 	return a.state.Load() == attemptAbandoned
+}
+
+func (a *attempt) isWithdrawn() bool {
+	return a.state.Load() == attemptWithdrawn
 }
 
 // recycle is only for an attempt whose response the caller has received. A queue or a pipeline may
@@ -106,12 +122,12 @@ func (a *attempt) recycle() {
 func (a *attempt) claim(stream *pulse) bool {
 	a.stream.Store(stream)
 	a.sentAt.Store(int64(a.node.client.now()))
-	return a.state.CompareAndSwap(attemptQueued, attemptClaimed)
+	return a.isUnsent() && a.departure.begin() && a.state.CompareAndSwap(attemptQueued, attemptClaimed)
 }
 
 // withdraw keeps the attempt from being sent. It returns false if the sender has claimed it.
 func (a *attempt) withdraw() bool {
-	return a.state.CompareAndSwap(attemptQueued, attemptWithdrawn) || a.state.Load() == attemptWithdrawn
+	return a.state.CompareAndSwap(attemptQueued, attemptWithdrawn) || a.isWithdrawn()
 }
 
 // abandon returns the outcome for a caller that waits no longer. An answer that has just come still counts.
@@ -130,6 +146,9 @@ func (a *attempt) abandon(err *Error) outcome {
 
 // finish ends an attempt that was sent.
 func (a *attempt) finish(boot bootID, response proto.Message, err *Error) {
+	if err != nil && err.hasReason(ReasonOverloaded) {
+		a.node.overloadedUntil.Store(int64(a.node.client.now() + overloadMemory))
+	}
 	a.outcome = outcome{node: a.node, response: response, err: err, sent: true, boot: boot}
 	if a.until != 0 && !a.isAbandoned() {
 		a.outcome = a.windows.judge(a.until, a.outcome)

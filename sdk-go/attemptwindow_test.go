@@ -50,7 +50,7 @@ func TestOnlyTheSuccessOfTheLastAttemptCounts(t *testing.T) {
 func TestAHedgeThatHangsIsRepeatedWithALaterWindow(t *testing.T) {
 	withTimes(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].freeze(800 * ms)
-		f.nodes[1].freeze(time.Hour)
+		time.AfterFunc(patience-ms, func() { f.nodes[1].freeze(time.Hour) })
 		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
 		f.expectWindows("0-100500", "100500-101000", "101000-101500")
 	})
@@ -60,11 +60,10 @@ func TestAHedgeThatHangsMayReturnToTheFirstNode(t *testing.T) {
 	withTimes(t, func(t *testing.T, f *fakeCluster) {
 		f.client.config.Timeout = time.Minute
 		f.nodes[0].freeze(800 * ms)
-		f.nodes[1].freeze(time.Hour)
+		time.AfterFunc(patience-ms, func() { f.nodes[1].freeze(time.Hour) })
 		f.nodes[2].freeze(time.Hour)
 		noError(t, f.client.Bucket(typeSet).Add(t.Context(), "key", "item"))
-		got := f.received()
-		expectEqual(t, got[len(got)-1].node, 0)
+		f.expectSeen("0#1", "1#2", "0#4")
 	})
 }
 

@@ -44,6 +44,8 @@ type call struct {
 	localOnly bool
 	// needsExactExpiry is true for an increment that sets or returns an expiry in a way that older nodes ignore.
 	needsExactExpiry bool
+	// departure is nil unless several writes share the request.
+	departure *departure
 	// node gets the next round, and in the end is the one that has answered. If it is set at the start,
 	// it is asked first.
 	node *node
@@ -57,6 +59,8 @@ type call struct {
 	redirects int
 	// hedged is true once the call has had two attempts at the same time.
 	hedged bool
+	// movedFree is true once the call has had its retry or hedge without budget.
+	movedFree bool
 	// renewed is true once the write has gone on under a new request id.
 	renewed bool
 	// unsettled is the first failure after which the write may have been applied.
@@ -237,7 +241,8 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 	}, failure)
 
 	if decision.costsBudget {
-		if !c.client.budget.spendAfter(failure) {
+		free := failure.reason == ReasonConnectionLost && c.leaveLostConnection()
+		if !free && !c.client.budget.spendAfter(failure) {
 			c.client.Counters.RetriesRefused.Add(1)
 			return nil
 		}

@@ -24,21 +24,6 @@ const (
 	maxWithdrawalPause   = 4 * time.Second
 )
 
-// moment is a time on two clocks. The monotonic one stands still while the machine is suspended, and the
-// wall clock can be set back, so a lease goes by the one that has advanced more.
-type moment struct {
-	monotonic time.Duration
-	wall      time.Time
-}
-
-func (c *Client) moment() moment {
-	return moment{c.now(), time.Now().Round(0)}
-}
-
-func (m moment) since(earlier moment) time.Duration {
-	return max(m.monotonic-earlier.monotonic, m.wall.Sub(earlier.wall))
-}
-
 // claim makes the requests of one would-be holder for the key of a lease.
 type claim struct {
 	// bucket has the time for which nodes keep the value as its only option.

@@ -58,8 +58,14 @@ type Config struct {
 type Client struct {
 	// Counters says how often the client has retried, and how often it has reached its bounds.
 	Counters struct {
-		// Retries counts the retries and hedges that the retry budget has allowed.
+		// Retries counts the retries and hedges that the retry budget has allowed, and the FreeMoves.
 		Retries atomic.Int64
+		// FreeMoves counts the retries and hedges that have left a silent or lost connection without budget.
+		FreeMoves atomic.Int64
+		// WritesHeld counts how often a write or a free move has waited for the answer to a ping.
+		WritesHeld atomic.Int64
+		// Redials counts the connections that were opened beside one that was silent or led to an ailing node.
+		Redials atomic.Int64
 		// RetriesRefused counts the calls that failed because the retry budget was used up.
 		RetriesRefused atomic.Int64
 		// QueueFull counts the attempts that found too many others waiting for their node, or for a bucket's separator.

@@ -43,6 +43,8 @@ type connection struct {
 	pipeline *pipeline
 	// token holds for all requests of the pipeline.
 	token string
+	// held lists up to maxQueued writes that wait for a pong, oldest first.
+	held []*attempt
 
 	refusedToken   string
 	presentAgainAt time.Time
@@ -83,11 +85,14 @@ func (c *connection) serve() error {
 				continue
 			}
 			c.presentNewToken()
-			c.pipeline.add(a)
+			c.admit(a)
+		case <-c.awaitedPong():
+			c.releaseHeld()
 		case <-c.pipeline.pulse.pingDue:
 			c.pipeline.ping()
 		case <-c.replaced:
 		case <-c.pipeline.ended:
+			c.requeueHeld()
 			return c.pipeline.err
 		}
 		if len(c.queue) == 0 {
@@ -98,6 +103,7 @@ func (c *connection) serve() error {
 			c.pipeline.flush()
 		}
 	}
+	c.requeueHeld()
 	c.pipeline.drain()
 	return c.pipeline.err
 }

@@ -7,25 +7,29 @@ import (
 
 // entryJSON has the fields that all SDKs give an entry, and leaves out those that do not apply.
 type entryJSON[T any] struct {
-	Key       string   `json:"key"`
-	SortKey   *SortKey `json:"sortKey,omitempty"`
-	Value     *T       `json:"value,omitempty"`
-	Siblings  []T      `json:"siblings,omitempty"`
-	Partial   bool     `json:"partial,omitempty"`
-	Version   uint64   `json:"version,omitempty,string"`
-	ExpiresAt string   `json:"expiresAt,omitempty"`
+	Key          string   `json:"key"`
+	PartitionKey *string  `json:"partitionKey,omitempty"`
+	SortKey      *SortKey `json:"sortKey,omitempty"`
+	Value        *T       `json:"value,omitempty"`
+	Siblings     []T      `json:"siblings,omitempty"`
+	Partial      bool     `json:"partial,omitempty"`
+	Version      uint64   `json:"version,omitempty,string"`
+	ExpiresAt    string   `json:"expiresAt,omitempty"`
 }
 
 // EntryJSON returns the key and the decoded value as JSON; docs/develop/sdks.md lists the fields. It fails if the
 // codec does. Versioned has neither MarshalJSON nor String, since a struct that embeds it would inherit
-// them and lose its own fields. So [json.Marshal] writes its exported fields, without the value.
+// them and lose its own fields. So [json.Marshal] writes Key, Context and Partial, without the value.
 func (v Versioned[T]) EntryJSON() (json.RawMessage, error) {
-	return v.marshal(nil)
+	if v.SortKey == (SortKey{}) {
+		return v.marshal(nil, nil)
+	}
+	return v.marshal(&v.PartitionKey, &v.SortKey)
 }
 
 // EntryJSON returns the key, the sort key and the decoded value as JSON; docs/develop/sdks.md lists the fields.
 func (e PartitionEntry[T]) EntryJSON() (json.RawMessage, error) {
-	return e.marshal(&e.SortKey)
+	return e.marshal(nil, &e.SortKey)
 }
 
 // MarshalJSON writes what [PartitionEntry.EntryJSON] returns. To write fields of your own beside an entry,
@@ -43,8 +47,8 @@ func (e PartitionEntry[T]) String() string {
 	return string(text)
 }
 
-func (v Versioned[T]) marshal(sortKey *SortKey) ([]byte, error) {
-	fields := entryJSON[T]{Key: v.Key, SortKey: sortKey, Partial: v.Partial, Version: v.Version()}
+func (v Versioned[T]) marshal(partitionKey *string, sortKey *SortKey) ([]byte, error) {
+	fields := entryJSON[T]{Key: v.Key, PartitionKey: partitionKey, SortKey: sortKey, Partial: v.Partial, Version: v.Version()}
 	if at, expires := v.ExpiresAt(); expires {
 		fields.ExpiresAt = at.UTC().Format("2006-01-02T15:04:05.000Z")
 	}

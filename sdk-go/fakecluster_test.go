@@ -8,11 +8,13 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
@@ -40,6 +42,7 @@ type fakeCluster struct {
 	balanced    bool
 	balancerHad int
 	arrivals    []arrival
+	links       []*link
 }
 
 // member is a node of a fakeCluster. The cluster's lock guards its fields.
@@ -85,7 +88,8 @@ func inCluster(t *testing.T, test func(*testing.T, *fakeCluster)) {
 		f := &fakeCluster{t: t}
 		for number := range 3 {
 			m := &member{cluster: f, number: number, listener: bufconn.Listen(1 << 20)}
-			m.server = grpc.NewServer(grpc.UnknownServiceHandler(m.handle))
+			m.server = grpc.NewServer(grpc.UnknownServiceHandler(m.handle),
+				grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second}))
 			go m.server.Serve(m.listener)
 			defer m.server.Stop()
 			f.nodes = append(f.nodes, m)
@@ -99,7 +103,7 @@ func inCluster(t *testing.T, test func(*testing.T, *fakeCluster)) {
 	})
 }
 
-// inWarmCluster is like inCluster, but the client is connected to all nodes, and nothing is recorded yet.
+// inWarmCluster is like inCluster, but the client has just heard all nodes, and nothing is recorded yet.
 func inWarmCluster(t *testing.T, test func(*testing.T, *fakeCluster)) {
 	inCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.warmUp()
@@ -120,7 +124,7 @@ func (f *fakeCluster) warmUp() {
 	for _, n := range f.client.ring.Load().nodes {
 		n.reconnect(f.client.now())
 	}
-	f.pass(time.Second)
+	f.pass(proofLifetime / 2)
 	f.seen()
 	for _, m := range f.nodes {
 		m.takePings()
@@ -187,7 +191,55 @@ func (f *fakeCluster) dial(ctx context.Context, address string) (net.Conn, error
 	if refused {
 		return nil, errors.New("connection refused")
 	}
-	return m.listener.DialContext(ctx)
+	conn, err := m.listener.DialContext(ctx)
+	if err != nil {
+		return nil, err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.links = append(f.links, &link{Conn: conn, distance: ms + time.Duration(number)*12*ms})
+	return f.links[len(f.links)-1], nil
+}
+
+// link is a connection through a gateway that can forget it. Its next bytes then get a reset, or are swallowed.
+type link struct {
+	net.Conn
+	forgotten, resets, closed atomic.Bool
+	// distance delays the reset, so that the client learns of the nodes one by one.
+	distance time.Duration
+}
+
+func (l *link) Write(data []byte) (int, error) {
+	if !l.forgotten.Load() {
+		return l.Conn.Write(data)
+	}
+	if l.resets.Load() {
+		time.AfterFunc(l.distance, func() { l.Conn.Close() })
+	}
+	return len(data), nil
+}
+
+func (l *link) Close() error {
+	l.closed.Store(true)
+	return l.Conn.Close()
+}
+
+func (f *fakeCluster) openLinks() []*link {
+	synctest.Wait()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(f.links), func(l *link) bool { return l.closed.Load() })
+}
+
+// forget has the gateway forget all connections after an idle time, and returns them.
+func (f *fakeCluster) forget(resets bool) []*link {
+	f.pass(2 * time.Second)
+	links := f.openLinks()
+	for _, l := range links {
+		l.resets.Store(resets)
+		l.forgotten.Store(true)
+	}
+	return links
 }
 
 func (f *fakeCluster) topology() *kvpb.Topology {

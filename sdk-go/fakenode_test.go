@@ -26,6 +26,7 @@ type fakeNode struct {
 	beforePut func()
 	scan      func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
 	query     func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
+	changes   func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error)
 	// describe changes the topology, and perform replaces the answers.
 	describe func(*kvpb.Topology)
 	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
@@ -74,6 +75,8 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: topology})
 	case scanMethod:
 		return servePage(stream, f.scan)
+	case changesMethod:
+		return servePage(stream, f.changes)
 	case queryMethod:
 		return servePage(stream, f.query)
 	}

@@ -13,7 +13,7 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// A group has at most maxGroupSize writes. Adds to a set also stop at the other two bounds.
+// A group has at most maxGroupSize writes. Changes of a set also stop at the other two bounds.
 const (
 	maxGroupSize  = 1024
 	maxGroupItems = 256
@@ -24,7 +24,7 @@ const (
 // not succeed if a node would refuse it.
 const maxSkippedBytes = 10 << 10
 
-// part is a plain put or an add to a set, which may share a request with equal writes of its key.
+// part is a plain put, or an add to or a removal from a set, which may share a request with equal writes of its key.
 type part struct {
 	// call has the request that the write would make alone, but without a context.
 	call    call
@@ -33,7 +33,9 @@ type part struct {
 
 // partOptions are equal in all writes of a group.
 type partOptions struct {
-	operation   Operation
+	operation Operation
+	// removes keeps removals apart from adds, which would win over them in one request.
+	removes     bool
 	consistency Consistency
 	mode        Mode
 	w           int
@@ -42,19 +44,23 @@ type partOptions struct {
 
 func (b Bucket[T]) newPart(key string, request writeRequest) *part {
 	o := b.options
+	change, _ := request.(*kvpb.UpdateSetRequest)
 	return &part{
 		call:    b.newCall(key, request, retryTerms{}),
-		options: partOptions{operationOf(request), o.Consistency, o.Mode, o.W, o.TTL},
+		options: partOptions{operationOf(request), len(change.GetRemove()) > 0, o.Consistency, o.Mode, o.W, o.TTL},
 	}
 }
 
 // items returns nil for a put.
 func (p *part) items() [][]byte {
-	add, _ := p.call.request.(*kvpb.UpdateSetRequest)
-	return add.GetAdd()
+	change, _ := p.call.request.(*kvpb.UpdateSetRequest)
+	if p.options.removes {
+		return change.GetRemove()
+	}
+	return change.GetAdd()
 }
 
-// sharedOutcome is the end of a write that has had no turn of its own. An add has no response.
+// sharedOutcome is the end of a write that has had no turn of its own. A change of a set has no response.
 type sharedOutcome struct {
 	response writeResponse
 	err      *Error
@@ -62,8 +68,9 @@ type sharedOutcome struct {
 }
 
 // group is one request for consecutive writes that wait in a lane, so that a hot key needs few round trips.
-// Of puts, it sends only the last. That is a valid order, because they all overlap in time. Of adds, it
-// sends all items. It holds the lane, and has a goroutine of its own, so no caller can cancel it for the others.
+// Of puts, it sends only the last. That is a valid order, because they all overlap in time. Of adds or
+// removals, it sends all items. It holds the lane, and has a goroutine of its own, so no caller can cancel it
+// for the others.
 type group struct {
 	client *Client
 	key    bucketKey
@@ -71,7 +78,7 @@ type group struct {
 	// ctx has the latest deadline of the members.
 	ctx    context.Context
 	cancel context.CancelFunc
-	// last is the put whose value is sent. It is nil in a group of adds.
+	// last is the put whose value is sent. It is nil in a group that changes a set.
 	last *waiter
 	// before is the context of the client's write before the group.
 	before []byte
@@ -104,8 +111,9 @@ func (c *Client) formGroup(key bucketKey, waiters *list.List) *group {
 		put.Context, put.Options.Carried = before, true
 		g.last = last
 	} else {
-		g.call.request = joinedAdds(members)
+		g.call.request = joinedChanges(members)
 	}
+	g.call.departure = new(departure)
 	var deadline time.Time
 	for _, w := range members {
 		waiters.Remove(w.place)
@@ -140,12 +148,16 @@ func combinable(waiters *list.List) (members []*waiter) {
 	return members
 }
 
-// joinedAdds has a request id of its own, since a node would give a second request with that id the same answer.
-func joinedAdds(members []*waiter) *kvpb.UpdateSetRequest {
+// joinedChanges has a request id of its own, since a node would give a second request with that id the same answer.
+func joinedChanges(members []*waiter) *kvpb.UpdateSetRequest {
 	joined := proto.CloneOf(members[0].part.call.request.(*kvpb.UpdateSetRequest))
 	joined.Options.RequestId = []byte(rand.Text())
 	for _, w := range members[1:] {
-		joined.Add = append(joined.Add, w.part.items()...)
+		if w.part.options.removes {
+			joined.Remove = append(joined.Remove, w.part.items()...)
+		} else {
+			joined.Add = append(joined.Add, w.part.items()...)
+		}
 	}
 	return joined
 }
@@ -208,6 +220,8 @@ func (g *group) sequelFor(w *waiter, failure *Error) sequel {
 	switch {
 	case failure.OutcomeUnknown || g.client.interruption(w.ctx) != nil:
 		return fails
+	case g.call.departure.isRecalled():
+		return goesOn
 	case g.last == nil && failure.Retryable:
 		// The request has had its retries, and more requests would only add to the load.
 		return fails
@@ -246,6 +260,12 @@ func (g *group) quit(w *waiter) *sharedOutcome {
 	g.members = slices.DeleteFunc(g.members, func(member *waiter) bool { return member == w })
 	err := g.client.interrupted(w, g.key)
 	// The value of a skipped put never leaves the client.
-	err.OutcomeUnknown = g.last == nil || g.last == w
+	carried := g.last == nil || g.last == w
+	if carried && g.call.departure.recall() {
+		// The others go on in a request without this write.
+		g.cancel()
+	} else {
+		err.OutcomeUnknown = carried
+	}
 	return &sharedOutcome{err: err}
 }

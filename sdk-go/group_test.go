@@ -80,6 +80,9 @@ func payload(request proto.Message) string {
 	case *kvpb.PutRequest:
 		return string(request.GetValue())
 	case *kvpb.UpdateSetRequest:
+		if len(request.GetAdd()) == 0 {
+			return "-" + string(bytes.Join(request.GetRemove(), []byte("-")))
+		}
 		return string(bytes.Join(request.GetAdd(), []byte("+")))
 	}
 	return ""
@@ -298,7 +301,22 @@ func TestWaitingAddsShareARequestUpToARemoval(t *testing.T) {
 		expectSuccess(t, startAdd(ctx, set, "a"), startAdd(ctx, set, "b", "c"), startAdd(ctx, set, "d"),
 			start(func() (WriteResult, error) { return WriteResult{}, set.Remove(ctx, "key", "b") }),
 			startAdd(ctx, set, "e"))
-		f.expectWritten("a", "b+c+d", "", "e")
+		f.expectWritten("a", "b+c+d", "-b", "e")
+	})
+}
+
+func TestWaitingRemovalsShareARequestUpToAnAdd(t *testing.T) {
+	withSlowWrites(t, func(t *testing.T, f *fakeCluster) {
+		ctx, set := t.Context(), f.client.Bucket(typeSet)
+		remove := func(items ...string) *started {
+			return start(func() (WriteResult, error) { return WriteResult{}, set.Remove(ctx, "key", items...) })
+		}
+		expectSuccess(t, remove("a"), remove("b", "c"), remove("d"), startAdd(ctx, set, "b"), remove("b"), remove("e"))
+		f.expectWritten("-a", "-b-c-d", "b", "-b-e")
+
+		half := make([]string, maxGroupItems/2)
+		expectSuccess(t, remove("a"), remove(half...), remove(half...), remove("b"))
+		f.expectWritten("-a", strings.Repeat("-", maxGroupItems), "-b")
 	})
 }
 

@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,6 +16,9 @@ const (
 	// For connectPause after a connection that got no greeting, calls get its error at once. Otherwise each
 	// call would cost a node that cannot serve it a handshake.
 	connectPause = 50 * time.Millisecond
+
+	// For overloadMemory after it has answered OVERLOADED, a node gets no retry or hedge without budget.
+	overloadMemory = time.Second
 
 	// rousePeriod is the longest time for which a call waits for a node without a timer of its own.
 	rousePeriod = 100 * time.Millisecond
@@ -35,7 +39,8 @@ type node struct {
 	// rousing is nil unless a call has asked for it. It is closed with the alarm, and else after rousePeriod.
 	rousing atomic.Pointer[chan struct{}]
 	// reconnectAt is the earliest time for a connection that no call waits for.
-	reconnectAt atomic.Int64
+	reconnectAt     atomic.Int64
+	overloadedUntil atomic.Int64
 
 	mu sync.Mutex
 	// queue and connection are nil while the node has no connection.
@@ -47,6 +52,11 @@ type node struct {
 	connectAt    time.Duration
 	// seeking is nil unless a second connection waits for its greeting. It is closed when that wait ends.
 	seeking chan struct{}
+	// The next redial is due redialPause after the last one.
+	redialedAt  moment
+	redialPause time.Duration
+	// replaced lists the earlier connections that are still open, oldest first.
+	replaced []*connection
 }
 
 func newNode(client *Client, address string) *node {
@@ -74,6 +84,16 @@ func (n *node) ails(now time.Duration) bool {
 func (n *node) isSilent(now time.Duration) bool {
 	pulse := n.pulse.Load()
 	return pulse != nil && pulse.isSilent(now)
+}
+
+func (n *node) isInDoubt(now time.Duration) bool {
+	pulse := n.pulse.Load()
+	return pulse != nil && pulse.isInDoubt(now)
+}
+
+// takesFreeMoves may be true without a connection, since an attempt is then sent only after a greeting.
+func (n *node) takesFreeMoves(now time.Duration) bool {
+	return int64(now) >= n.overloadedUntil.Load() && !(n.isConnected() && n.isSilent(now))
 }
 
 func (n *node) raiseAlarm() {
@@ -111,10 +131,13 @@ func (n *node) send(a *attempt) {
 	select {
 	case n.queue <- a:
 	default:
-		n.client.Counters.QueueFull.Add(1)
-		a.reject(newError(ReasonOverloaded,
-			"%d calls of this client wait for %s; make fewer at once", maxQueued, n.address))
+		n.rejectSurplus(a)
 	}
+}
+
+func (n *node) rejectSurplus(a *attempt) {
+	n.client.Counters.QueueFull.Add(1)
+	a.reject(newError(ReasonOverloaded, "%d calls of this client wait for %s; make fewer at once", maxQueued, n.address))
 }
 
 // reconnect tries a node that is down, at most once in reconnectInterval. It does not wait.
@@ -124,28 +147,6 @@ func (n *node) reconnect(now time.Duration) {
 		defer n.mu.Unlock()
 		n.connect()
 	}
-}
-
-// seekOtherBackend replaces the connection to a load balancer, whose next choice may be a fit node. It
-// does so at most once in reconnectInterval, and does not wait. Until the new connection has greeted,
-// calls use the present one unless it lags. Those under way finish there.
-func (n *node) seekOtherBackend(now time.Duration) {
-	if !n.isConnected() || !n.client.ring.Load().isSoleEntrance(n) {
-		return
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.connection != nil && n.seeking == nil && n.claimReconnect(now) {
-		n.seeking = make(chan struct{})
-		go n.replace(n.connection, newConnection(n, n.queue))
-	}
-}
-
-// endOfSeeking returns nil unless a second connection waits for its greeting.
-func (n *node) endOfSeeking() <-chan struct{} {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.seeking
 }
 
 func (n *node) claimReconnect(now time.Duration) bool {
@@ -174,26 +175,6 @@ func (n *node) connect() {
 	}()
 }
 
-func (n *node) replace(former, next *connection) {
-	// The load balancer may have chosen the frozen node again, so the wait ends when the next try is due.
-	err := next.open(reconnectInterval)
-	n.mu.Lock()
-	replaces := err == nil && n.connection == former
-	if replaces {
-		n.connection = next
-		n.pulse.Store(next.firstPulse)
-		close(former.replaced)
-	}
-	close(n.seeking)
-	n.seeking = nil
-	n.mu.Unlock()
-	if !replaces {
-		next.close()
-		return
-	}
-	n.disconnected(next, next.serve())
-}
-
 // use makes a stream of the connection the one by which routing judges the node.
 func (n *node) use(conn *connection, pulse *pulse) {
 	n.mu.Lock()
@@ -203,15 +184,19 @@ func (n *node) use(conn *connection, pulse *pulse) {
 	}
 }
 
-// disconnected fails the attempts that a connection has left unanswered, and those that wait for it.
+// disconnected fails the attempts that a connection has left unanswered. If the node had greeted, those that
+// are unsent get one more connection.
 func (n *node) disconnected(conn *connection, cause error) {
 	conn.close()
 	// The lock makes the retries of these attempts wait for a new connection.
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	current, now := n.connection == conn, n.client.now()
+	n.replaced = slices.DeleteFunc(n.replaced, func(each *connection) bool { return each == conn })
 	if current {
-		n.reconnectAt.Store(int64(now + reconnectInterval))
+		if conn.pipeline == nil {
+			n.reconnectAt.Store(int64(now + reconnectInterval))
+		}
 		n.down.Store(true)
 		n.pulse.Store(nil)
 		n.connection = nil
@@ -232,13 +217,30 @@ func (n *node) disconnected(conn *connection, cause error) {
 	if conn.pipeline == nil {
 		n.refusal, n.refusedToken, n.connectAt = err, conn.token, now+connectPause
 	}
+	// A gateway may have reset an idle connection, which says nothing about the node.
+	mayBeReset := conn.pipeline != nil && err.hasReason(ReasonConnectFailed) && n.client.lifetime.Err() == nil
+	for _, a := range n.takeQueue() {
+		if !mayBeReset || a.outlived || a.isWithdrawn() {
+			a.reject(err)
+			continue
+		}
+		a.outlived = true
+		n.connect()
+		n.queue <- a
+	}
+	n.raiseAlarm()
+}
+
+// takeQueue leaves the node without a queue. The caller holds the lock.
+func (n *node) takeQueue() (attempts []*attempt) {
 	// A replaced connection may still take an attempt, so the length of the queue cannot be relied on.
-	for n.queue != nil {
+	for {
 		select {
 		case a := <-n.queue:
-			a.reject(err)
+			attempts = append(attempts, a)
 		default:
 			n.queue = nil
+			return attempts
 		}
 	}
 }

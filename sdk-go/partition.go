@@ -56,6 +56,7 @@ func (p Partition[T]) Read(ctx context.Context, sortKey SortKey) (PartitionEntry
 		return PartitionEntry[T]{}, err
 	}
 	seen, err := p.bucket.Read(ctx, key)
+	seen.PartitionKey, seen.SortKey = p.name, sortKey
 	return PartitionEntry[T]{seen, sortKey}, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -38,6 +39,9 @@ func TestKeysAndCursorsAreThoseOfTheVectors(t *testing.T) {
 		}
 		if stored, err := sortKey.stored(""); err != nil || keys.prefix+stored != key || keys.sortKey(key) != sortKey {
 			t.Errorf("%s: got %q, %#v and %v", note, keys.prefix+stored, keys.sortKey(key), err)
+		}
+		if name, got := splitKey(key, unhex(cells[0])); name != unhex(cells[1]) || got != sortKey {
+			t.Errorf("%s: got the parts %q and %#v", note, name, got)
 		}
 		for reverse, cursor := range map[bool]string{false: cells[5], true: cells[6]} {
 			if behind, err := keys.keyIn(cursor, reverse); err != nil || behind != key || keys.cursor(key, reverse) != cursor {
@@ -163,4 +167,45 @@ func TestAnEntryThatCannotBeDecodedCanStillBePrinted(t *testing.T) {
 	if shown := broken.String(); !strings.Contains(shown, "views") || !strings.Contains(shown, ReasonCodecFailed) {
 		t.Errorf("got %s", shown)
 	}
+}
+
+func TestEntriesOfScansAndWatchesHaveThePartsOfTheirKeys(t *testing.T) {
+	keys := []string{"a%2Fb%252F/00000000000000000017", "100%/x/y", "/", "whole"}
+	page, _ := pages(keys)(nil)
+	var recreated atomic.Bool
+	bucket := fakeNode{
+		describe: func(topology *kvpb.Topology) {
+			if topology.Level = queryLevel; recreated.Load() {
+				withSeparator(topology)
+			}
+		},
+		scan: pages(keys),
+		changes: func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error) {
+			return &kvpb.ChangesResponse{Entries: page.Entries, Cursor: []byte("feed")}, nil
+		},
+	}.start(t, Config{})
+	expectParts := func(want ...any) (entries []Versioned[string]) {
+		for page, err := range bucket.Watch(t.Context(), WatchOptions{}) {
+			noError(t, err)
+			entries = page.Entries
+			break
+		}
+		for entry, err := range bucket.Scan(t.Context(), "") {
+			noError(t, err)
+			entries = append(entries, entry)
+		}
+		var got []any
+		for _, entry := range entries {
+			got = append(got, entry.PartitionKey, entry.SortKey)
+		}
+		expectEqual(t, got, append(want, want...))
+		return entries
+	}
+	var none SortKey
+	expectParts("", none, "", none, "", none, "", none)
+	recreated.Store(true)
+	entries := expectParts("a/b%2F", NumberKey(17), "100%", TextKey("x/y"), "", TextKey(""), "", none)
+	text, err := entries[1].EntryJSON()
+	noError(t, err)
+	expectEqual(t, string(text), `{"key":"100%/x/y","partitionKey":"100%","sortKey":"x/y"}`)
 }

@@ -87,20 +87,44 @@ type partitionKeys struct {
 }
 
 func newPartitionKeys(bucket, name string, separator byte) partitionKeys {
-	escape := byte('%')
-	if separator == escape {
-		escape = '~'
-	}
 	prefix := make([]byte, 0, len(name)+1)
 	for _, b := range []byte(name) {
-		if b != separator && b != escape {
+		if b == separator || b == escapeByte(separator) {
+			prefix = append(prefix, escaped(b, separator)...)
+		} else {
 			prefix = append(prefix, b)
-			continue
 		}
-		digits := strings.ReplaceAll(fmt.Sprintf("%02X", b), string([]byte{separator}), "~")
-		prefix = append(append(prefix, escape), digits...)
 	}
 	return partitionKeys{bucket, string(append(prefix, separator))}
+}
+
+func escapeByte(separator byte) byte {
+	if separator == '%' {
+		return '~'
+	}
+	return '%'
+}
+
+func escaped(b, separator byte) string {
+	return strings.ReplaceAll(fmt.Sprintf("%c%02X", escapeByte(separator), b), string([]byte{separator}), "~")
+}
+
+// splitKey returns zero values if there is no separator. In a key that no handle has made, an escape byte
+// that begins neither of the two sequences stays.
+func splitKey(key, separator string) (string, SortKey) {
+	name, _, found := strings.Cut(key, separator)
+	if separator == "" || !found {
+		return "", SortKey{}
+	}
+	sortKey := partitionKeys{prefix: key[:len(name)+1]}.sortKey(key)
+	if escape := escapeByte(separator[0]); strings.IndexByte(name, escape) >= 0 {
+		pieces := strings.Split(name, escaped(separator[0], separator[0]))
+		for i, piece := range pieces {
+			pieces[i] = strings.ReplaceAll(piece, escaped(escape, separator[0]), string([]byte{escape}))
+		}
+		name = strings.Join(pieces, separator)
+	}
+	return name, sortKey
 }
 
 // bound returns the whole key of a bound, which must be neither missing nor empty.

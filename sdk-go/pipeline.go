@@ -124,9 +124,6 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 
 // add puts an attempt into the next batch. A request that streams cannot carry gets a unary call.
 func (p *pipeline) add(a *attempt) {
-	if !a.claim(p.pulse) {
-		return
-	}
 	if err := p.checkIdentity(a); err != nil {
 		a.reject(err)
 		return
@@ -135,6 +132,9 @@ func (p *pipeline) add(a *attempt) {
 	if timeout <= 0 {
 		// A node would work for a caller that has gone, and the outcome of a write would be unknown.
 		a.reject(newError(ReasonDeadline, "the deadline passed before the call could be sent to %s", p.node.address))
+		return
+	}
+	if !a.claim(p.pulse) {
 		return
 	}
 	p.lastID++
@@ -199,6 +199,9 @@ func (p *pipeline) flush() {
 
 // ping sends an empty message, which the node answers at once.
 func (p *pipeline) ping() {
+	p.mu.Lock()
+	p.startWatchdog()
+	p.mu.Unlock()
 	// An error ends the stream, and the receiving goroutine learns its cause.
 	_ = p.stream.SendMsg(&kvpb.PipelineRequest{})
 }
@@ -263,6 +266,9 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 	defer p.mu.Unlock()
 	p.lastMessage = time.Now()
 	p.timeMillis, p.leadMillis, p.toldAt = message.GetTimeMillis(), message.GetLeadMillis(), p.lastMessage
+	if len(message.GetOutcomes()) > 0 || message.GetPong() || message.GetGreeting() != nil {
+		p.pulse.prove(client.momentOf(p.lastMessage))
+	}
 	for _, answer := range message.GetOutcomes() {
 		a, ok := p.unanswered[answer.GetId()]
 		if !ok {

@@ -14,6 +14,11 @@ const (
 	pingInterval = 100 * time.Millisecond
 	// silenceLimit is how long a node may be quiet while it owes an answer, before it counts as silent.
 	silenceLimit = 500 * time.Millisecond
+	// doubtLimit is how long a ping may be followed by nothing, before the stream is in doubt. Twice this time
+	// is less than silenceLimit, so a call knows how the other owners are when its own node becomes silent.
+	doubtLimit = 200 * time.Millisecond
+	// proofLifetime is how long an answer shows that the stream works.
+	proofLifetime = time.Second
 
 	never = time.Duration(math.MaxInt64)
 )
@@ -23,7 +28,9 @@ const (
 // the lag. Times are those of [Client.now]. It is safe for concurrent use.
 type pulse struct {
 	// pingDue gets a value when the stream is to carry a ping.
-	pingDue  chan struct{}
+	pingDue chan struct{}
+	// ponged gets a value at each pong.
+	ponged   chan struct{}
 	openedAt time.Duration
 
 	// These fields let a call choose a healthy node without the lock.
@@ -42,13 +49,16 @@ type pulse struct {
 	measured bool
 	// lastLag is the time of the last answered ping, less the lowest.
 	lastLag time.Duration
-	// quietSince is the time since which the node owes an answer and has sent nothing, or else never.
+	// quietSince is the time since which the node owes an answer or a pong and has sent nothing, or else never.
 	quietSince time.Duration
+	// provenAt is the time of the last greeting, pong or outcome. Other messages prove nothing, since they
+	// may have lain in the socket while this process was frozen.
+	provenAt moment
 }
 
 // newPulse returns the pulse of a stream that is being opened, and so is owed a greeting.
 func newPulse(now time.Duration) *pulse {
-	p := &pulse{pingDue: make(chan struct{}, 1), openedAt: now, quietSince: now}
+	p := &pulse{pingDue: make(chan struct{}, 1), ponged: make(chan struct{}, 1), openedAt: now, quietSince: now}
 	p.share.Store(fullShare)
 	p.publish()
 	return p
@@ -78,7 +88,9 @@ func (p *pulse) stopPings() {
 func (p *pulse) expect(now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.quietSince = now
+	if !p.pingOpen {
+		p.quietSince = now
+	}
 	p.publish()
 }
 
@@ -92,7 +104,7 @@ func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.quietSince = never
-	if owesMore {
+	if owesMore || p.pingOpen && !pong {
 		p.quietSince = now
 	}
 	if pong && p.pingOpen {
@@ -101,8 +113,36 @@ func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
 			p.lowest, p.measured = took, true
 		}
 		p.pingOpen, p.lastLag = false, took-p.lowest
+		signal(p.ponged)
 	}
 	p.publish()
+}
+
+// prove records a greeting, a pong or an outcome.
+func (p *pulse) prove(now moment) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.provenAt = now
+}
+
+func (p *pulse) proofAge(now moment) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return now.since(p.provenAt)
+}
+
+// demandProof reports whether the node has answered within that time, or offers no pings. Otherwise a ping
+// is open afterwards.
+func (p *pulse) demandProof(within time.Duration, now moment) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.offersPings || now.since(p.provenAt) <= within {
+		return true
+	}
+	if !p.pingOpen {
+		p.sendPing(now.monotonic)
+	}
+	return false
 }
 
 // watch pings the node if that is due while a call waits. It returns the delay until the next look.
@@ -157,6 +197,36 @@ func (p *pulse) isSilent(now time.Duration) bool {
 	return p.quietFor(now) >= silenceLimit
 }
 
+// pongOwedFor returns the time for which an open ping has been followed by nothing, and false if none is open.
+func (p *pulse) pongOwedFor(now time.Duration) (time.Duration, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return min(now-p.pingedAt, p.quietFor(now)), p.pingOpen
+}
+
+// isInDoubt reports whether the stream is silent, or is likely to become so.
+func (p *pulse) isInDoubt(now time.Duration) bool {
+	if !p.lags(now) {
+		return false
+	}
+	owedFor, open := p.pongOwedFor(now)
+	return open && owedFor >= doubtLimit || p.isSilent(now)
+}
+
+// untilVerdict returns the delay until the open ping puts the stream in doubt or makes it silent, or else never.
+func (p *pulse) untilVerdict(now time.Duration) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.pingOpen {
+		for _, at := range []time.Duration{max(p.pingedAt, p.quietSince) + doubtLimit, p.quietSince + silenceLimit} {
+			if at > now {
+				return at - now
+			}
+		}
+	}
+	return never
+}
+
 func (p *pulse) quietFor(now time.Duration) time.Duration {
 	return max(0, now-p.quietSince)
 }
@@ -169,12 +239,17 @@ func (p *pulse) pingIfAllowed(now time.Duration) {
 
 // sendPing starts the ping's time at once, so a stream that is too full to take the ping lags too.
 func (p *pulse) sendPing(now time.Duration) {
-	p.pingOpen, p.pingedAt = true, now
+	p.pingOpen, p.pingedAt, p.quietSince = true, now, min(p.quietSince, now)
+	signal(p.pingDue)
+	p.publish()
+}
+
+// signal leaves a value in the channel, unless one is there.
+func signal(wakeUp chan<- struct{}) {
 	select {
-	case p.pingDue <- struct{}{}:
+	case wakeUp <- struct{}{}:
 	default:
 	}
-	p.publish()
 }
 
 func (p *pulse) publish() {

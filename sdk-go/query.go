@@ -52,8 +52,9 @@ func (b Bucket[T]) Query(ctx context.Context, prefix string, options QueryOption
 				yield(Versioned[T]{}, err)
 				return
 			}
+			separator := b.client.ring.Load().separator(b.name)
 			for _, entry := range page.GetEntries() {
-				if !yield(newEntry(b.codec, entry, options.KeysOnly), nil) {
+				if !yield(newEntry(b.codec, entry, separator, options.KeysOnly), nil) {
 					return
 				}
 			}

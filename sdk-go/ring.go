@@ -88,6 +88,10 @@ func (r *ring) hasSeparator(bucketName string) bool {
 	return len(r.buckets[bucketName].GetSeparator()) > 0
 }
 
+func (r *ring) separator(bucketName string) string {
+	return string(r.buckets[bucketName].GetSeparator())
+}
+
 // owners returns the replicas of a key, or nil if this ring does not know the bucket yet.
 func (r *ring) owners(bucketName, key string) []*node {
 	bucket, ok := r.buckets[bucketName]

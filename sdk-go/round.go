@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -35,14 +36,14 @@ func (c *call) ask(ctx context.Context) outcome {
 	r := round{call: c, began: time.Now(), followsHedge: c.hedged}
 	r.patientUntil = c.endOfPatience(r.began, 0)
 	c.attempts++
+	// In this order, no alarm can come without closing rousing too, and none about this attempt is missed.
+	rousing := c.node.nextRousing()
+	alarm := c.node.alarm.Load()
 	r.first = c.launch(c.node, c.request)
 	if !c.node.isConnected() {
 		return r.await(ctx, nil, min(pingAfter, r.patientUntil.Sub(r.began)))
 	}
 
-	// In this order, no alarm can come without closing rousing too.
-	rousing := c.node.nextRousing()
-	alarm := c.node.alarm.Load()
 	if r.patientUntil.Sub(r.began) >= rousePeriod {
 		// Nearly every answer comes before the node rouses its calls, and then needs no timer of its own.
 		select {
@@ -103,7 +104,7 @@ func (c *call) endOfPatience(from time.Time, extraMillis int64) time.Time {
 
 func (c *call) launch(n *node, request proto.Message) *attempt {
 	a := newAttempt(n, request, c.deadline, c.pinnedTo)
-	a.windows = c.windows
+	a.windows, a.departure, a.needsProof = c.windows, c.departure, c.needsProof()
 	n.send(a)
 	return a
 }
@@ -182,6 +183,8 @@ func (r *round) abandon(cause *Error) outcome {
 // look moves or hedges the attempts if their node ails, as far as that is safe.
 func (r *round) look() {
 	c, now := r.call, time.Now()
+	c.checkConnections(r.first)
+	c.checkConnections(r.hedge)
 	if c.pinnedTo != nil || now.Sub(r.began) < pingAfter {
 		return
 	}
@@ -195,8 +198,8 @@ func (r *round) look() {
 	if a := r.replaceable(); a != nil && !now.Before(c.stuckFrom(a)) {
 		better := c.betterNode(a, r.first)
 		// A node whose success came too late can serve the write again.
-		eligible := better != nil && (c.tried[better].count == 0 || c.windows.inUse())
-		if eligible && (r.first == nil || better != r.first.node) {
+		eligible := better != nil && (c.tried[better].count == 0 || c.windows.inUse() || better == a.node)
+		if eligible && !r.waitsAt(better) {
 			r.sendHedge(better, a)
 		}
 		return
@@ -214,7 +217,7 @@ func (r *round) look() {
 		// A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
 		better = c.untriedOwner(r.first.node)
 	}
-	if better != nil && (c.tried[better].count == 0 || repeats) && (hedges || c.mayRepeatWhileOpen()) {
+	if better != nil && (c.tried[better].count == 0 || repeats || better == r.first.node) && (hedges || c.mayRepeatWhileOpen()) {
 		r.sendHedge(better, nil)
 	}
 }
@@ -245,10 +248,15 @@ func (c *call) stuckFrom(a *attempt) time.Time {
 	return a.sentTime().Add(patience)
 }
 
+// waitsAt reports whether the first attempt is open at that node, and not on a connection that it has left.
+func (r *round) waitsAt(n *node) bool {
+	return r.first != nil && r.first.node == n && !r.first.isStranded(n.client.now())
+}
+
 // moved returns the attempt that takes the place of one that has not left the process. That costs no budget.
 func (r *round) moved(a *attempt) *attempt {
 	better := r.call.betterNode(a, nil)
-	if better == nil || r.first != nil && better == r.first.node || !a.withdraw() {
+	if better == nil || r.waitsAt(better) || !a.withdraw() {
 		return a
 	}
 	return r.call.launch(better, a.request)
@@ -256,8 +264,12 @@ func (r *round) moved(a *attempt) *attempt {
 
 // sendHedge gives the attempt stuck up as an unknown outcome, unless that is nil.
 func (r *round) sendHedge(n *node, stuck *attempt) {
-	c := r.call
-	if !c.client.budget.spend() {
+	c, now := r.call, r.call.client.now()
+	if n.isInDoubt(now) {
+		return
+	}
+	free := cmp.Or(stuck, r.first).stream.Load().isSilent(now) && c.moveFree(n)
+	if !free && !c.client.budget.spend() {
 		return
 	}
 	if stuck != nil {
@@ -286,7 +298,7 @@ func (r *round) untilNextLook() time.Duration {
 	left, waited := c.deadline.Sub(now), now.Sub(r.began)
 	delay := max(pingAfter, waited/3)
 	switch newest := r.replaceable(); {
-	case c.pinnedTo != nil:
+	case c.pinnedTo != nil && !r.first.isUnsent():
 		return left
 	case waited < pingAfter:
 		delay = pingAfter - waited
@@ -305,7 +317,12 @@ func (r *round) untilNextLook() time.Duration {
 	case !c.mayRepeatWhileOpen():
 		return left
 	case now.Before(r.patientUntil):
-		delay = r.patientUntil.Sub(now)
+		delay = min(doubtLimit, r.patientUntil.Sub(now))
+	}
+	if a := cmp.Or(r.first, r.hedge); a != nil {
+		if stream := a.stream.Load(); stream != nil {
+			delay = min(delay, stream.untilVerdict(c.client.now()))
+		}
 	}
 	return min(delay, left)
 }

@@ -141,8 +141,8 @@ func TestAWaitEndsOnTimeWheneverTheNodeRousesItsCalls(t *testing.T) {
 func TestAHedgeNeedsBudgetAndStaysAtANodeThatAnswersPings(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.useUpBudget()
-		f.nodes[0].freeze(time.Second)
-		expectEqual(t, f.get(), time.Second)
+		f.nodes[0].freeze(silenceLimit - ms)
+		expectEqual(t, f.get(), silenceLimit-ms)
 		f.expectSeen("0")
 	})
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {

@@ -58,8 +58,8 @@ func (c *call) untriedOwner(except *node) *node {
 func (c *call) betterNode(a, other *attempt) *node {
 	ring, now := c.client.ring.Load(), c.client.now()
 	if !a.node.down.Load() && !a.node.ails(now) {
-		if stream := a.stream.Load(); stream != nil && stream.ails(now) {
-			// The attempt is on a connection that was replaced, and another node is behind the same address.
+		if a.isStranded(now) {
+			// The attempt is on a connection that was replaced, and the new one works.
 			return a.node
 		}
 		return nil
@@ -80,6 +80,8 @@ func (c *call) betterNode(a, other *attempt) *node {
 	order := c.order(candidates, ring)
 	best := slices.MinFunc(candidates, order.compare)
 	isBetter := own < 0 || order.isLate(candidates[own]) || candidates[own].share == 0 && best.share > 0
+	// The calls that leave a silent node may make the other owners lag too.
+	isBetter = isBetter || a.node.isSilent(now) && !best.node.isInDoubt(now)
 	if !isBetter || best.node == a.node || best.node.down.Load() {
 		return nil
 	}

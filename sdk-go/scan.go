@@ -99,7 +99,7 @@ func (s *Scanner[T]) take() Versioned[T] {
 	s.pending = s.pending[1:]
 	s.position.last = s.placeOf(entry)
 	s.leaveFinishedPage()
-	return newEntry(s.bucket.codec, entry, s.options.KeysOnly)
+	return newEntry(s.bucket.codec, entry, s.ring.separator(s.bucket.name), s.options.KeysOnly)
 }
 
 func (s *Scanner[T]) leaveFinishedPage() {

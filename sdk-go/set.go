@@ -65,7 +65,7 @@ func (b Bucket[T]) updateSet(ctx context.Context, key string, request *kvpb.Upda
 	}
 	request.Bucket, request.Key, request.Options = b.name, []byte(key), options
 	var makePart func() *part
-	if len(request.Remove) == 0 && !b.options.IfAbsent && !b.options.IfCurrent {
+	if !b.options.IfAbsent && !b.options.IfCurrent {
 		makePart = func() *part { return b.newPart(key, request) }
 	}
 	_, err = b.inLane(ctx, OperationUpdateSet, key, makePart, func(ctx context.Context) (writeResponse, error) {

@@ -17,6 +17,10 @@ import (
 type Versioned[T any] struct {
 	// Key holds the exact bytes of the key, which need not be UTF-8.
 	Key string
+	// PartitionKey and SortKey are the parts of Key, as [Bucket.Partition] and its calls take them. Entries of
+	// scans, watches and queries have them. Both are zero if the bucket has no separator, or the key has none.
+	PartitionKey string  `json:"-"`
+	SortKey      SortKey `json:"-"`
 	// Context identifies the siblings. A write with it in [Options.Context] replaces exactly these.
 	Context []byte
 	// Partial is true if the key has more siblings than one response can carry. [Bucket.Update] merges
@@ -76,9 +80,10 @@ func newVersioned[T any](codec Codec[T], key string, r record) Versioned[T] {
 // would make a write unconditional, whereas SDKs and nodes refuse this one.
 const keysOnlyContext = "keys-only"
 
-// newEntry returns an entry of a scan or a query.
-func newEntry[T any](codec Codec[T], entry *kvpb.ScanResponse_Entry, keyOnly bool) Versioned[T] {
+// newEntry returns an entry of a scan, a watch or a query.
+func newEntry[T any](codec Codec[T], entry *kvpb.ScanResponse_Entry, separator string, keyOnly bool) Versioned[T] {
 	v := newVersioned(codec, string(entry.GetKey()), entry)
+	v.PartitionKey, v.SortKey = splitKey(v.Key, separator)
 	if keyOnly {
 		v.keyOnly, v.Context = true, []byte(keysOnlyContext)
 	}

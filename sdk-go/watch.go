@@ -80,6 +80,8 @@ type watcher[T any] struct {
 	bucket                      Bucket[T]
 	prefix, firstHash, lastHash []byte
 	position                    watchPosition
+	// listing is the bucket as the ring lists it. It is nil until a page has had entries.
+	listing *kvpb.Topology_Bucket
 	// unhandled is the page at which a loop was left. It has no entries if there is nothing to repeat.
 	unhandled WatchPage[T]
 }
@@ -127,11 +129,11 @@ func (w *watcher[T]) next(ctx context.Context) (WatchPage[T], error) {
 }
 
 func (w *watcher[T]) existing(ctx context.Context) (WatchPage[T], error) {
-	response, err := run[*kvpb.ScanResponse](ctx, w.call(&kvpb.ScanRequest{
+	response, err := fetchWatched[*kvpb.ScanResponse](ctx, w, &kvpb.ScanRequest{
 		Bucket: w.bucket.name, Prefix: w.prefix, FirstHash: w.firstHash, LastHash: w.lastHash,
 		PageToken: w.position.scanToken, KnowsGroups: true,
 		Options: &kvpb.ReadOptions{Consistency: kvpb.Consistency_CONSISTENCY_QUORUM},
-	}))
+	})
 	if err != nil {
 		return WatchPage[T]{}, err
 	}
@@ -149,7 +151,7 @@ func (w *watcher[T]) changes(ctx context.Context) (WatchPage[T], error) {
 		timeLeft := max(0, time.Until(w.bucket.client.deadline(ctx)))
 		request.Wait = durationpb.New(min(changesWait, timeLeft/4))
 	}
-	response, err := run[*kvpb.ChangesResponse](ctx, w.call(request))
+	response, err := fetchWatched[*kvpb.ChangesResponse](ctx, w, request)
 	if err != nil {
 		return WatchPage[T]{}, err
 	}
@@ -160,14 +162,30 @@ func (w *watcher[T]) changes(ctx context.Context) (WatchPage[T], error) {
 	return page, nil
 }
 
-func (w *watcher[T]) call(request proto.Message) *call {
-	return &call{client: w.bucket.client, bucket: w.bucket.name, request: request, terms: retryTerms{persistent: true}}
+// watchedResponse is a ScanResponse or a ChangesResponse.
+type watchedResponse interface {
+	proto.Message
+	GetEntries() []*kvpb.ScanResponse_Entry
+}
+
+// fetchWatched reads a page. For the first entries, it also asks their node for the bucket's separator, since
+// the client's own ring may be older than the bucket.
+func fetchWatched[R watchedResponse, T any](ctx context.Context, w *watcher[T], request proto.Message) (R, error) {
+	client, name := w.bucket.client, w.bucket.name
+	fetch := call{client: client, bucket: name, request: request, terms: retryTerms{persistent: true}}
+	response, err := run[R](ctx, &fetch)
+	if err == nil && w.listing == nil && len(response.GetEntries()) > 0 {
+		if err = client.fetchRing(ctx, nil, fetch.node); err == nil {
+			w.listing = client.ring.Load().buckets[name]
+		}
+	}
+	return response, err
 }
 
 func (w *watcher[T]) page(sent []*kvpb.ScanResponse_Entry) WatchPage[T] {
 	entries := make([]Versioned[T], len(sent))
 	for i, entry := range sent {
-		entries[i] = newVersioned(w.bucket.codec, string(entry.GetKey()), entry)
+		entries[i] = newEntry(w.bucket.codec, entry, string(w.listing.GetSeparator()), false)
 	}
 	return WatchPage[T]{Entries: entries, Cursor: w.position.String()}
 }

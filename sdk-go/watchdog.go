@@ -16,6 +16,11 @@ func (p *pipeline) expectAnswer() {
 	if p.outstanding() == 0 {
 		p.pulse.expect(p.node.client.now())
 	}
+	p.startWatchdog()
+}
+
+// startWatchdog needs the lock.
+func (p *pipeline) startWatchdog() {
 	if !p.watched {
 		p.watched = true
 		p.watchdog.Reset(pingAfter)
@@ -23,15 +28,18 @@ func (p *pipeline) expectAnswer() {
 }
 
 // watch runs on the timer. It pings a quiet node, wakes the calls that wait for one that ails, and cancels
-// a stream that has stalled. The timer stops when all attempts are answered.
+// a stream that has stalled. The timer stops when all attempts and pings are answered.
 func (p *pipeline) watch() {
 	client := p.node.client
 	limit := client.streamTimeouts.overdue
 	p.mu.Lock()
 	now, awaited := client.now(), false
 	untilAwaited := p.untilAwaited(now)
+	pongOwedFor, pingOpen := p.pulse.pongOwedFor(now)
 	switch {
-	case p.outstanding() == 0 || isClosed(p.ended):
+	case p.outstanding() == 0 && !pingOpen || isClosed(p.ended):
+	case p.outstanding() == 0 && pongOwedFor >= limit:
+		p.cancel(fmt.Errorf("the stream has been silent for %v after a ping", limit))
 	case p.stalledSince(time.Now().Add(-limit)):
 		p.cancel(fmt.Errorf("the stream has been silent for %v after the deadline of a request", limit))
 	case untilAwaited == 0:

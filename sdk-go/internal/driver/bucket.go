@@ -39,14 +39,15 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return written(bucket.DeleteWithResult(ctx, s.parseKey(s.Key)))
 	case "increment":
 		return increment(ctx, s, bucket)
-	case "add":
-		if s.Apart {
-			items := decode[[]T](s.Items)
-			return together(len(items), func(i int) error { return bucket.Add(ctx, s.parseKey(s.Key), items[i]) })
+	case "add", "remove":
+		apply, items := bucket.Add, decode[[]T](s.Items)
+		if s.Op == "remove" {
+			apply = bucket.Remove
 		}
-		return result{}, bucket.Add(ctx, s.parseKey(s.Key), decode[[]T](s.Items)...)
-	case "remove":
-		return result{}, bucket.Remove(ctx, s.parseKey(s.Key), decode[[]T](s.Items)...)
+		if s.Apart {
+			return together(len(items), func(i int) error { return apply(ctx, s.parseKey(s.Key), items[i]) })
+		}
+		return result{}, apply(ctx, s.parseKey(s.Key), items...)
 	case "members":
 		members, err := bucket.Members(ctx, s.parseKey(s.Key))
 		return result{"members": members}, err
@@ -78,7 +79,7 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return result{}, bucket.DeleteMany(ctx, s.Keys...)
 	case "watch":
 		clients[s.Client].nextPage = watch(s, bucket)
-		return clients[s.Client].nextPage(false)
+		return clients[s.Client].nextPage(s)
 	case "scan":
 		return scan(ctx, s, bucket)
 	case "query":
@@ -214,13 +215,13 @@ func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result,
 
 // list takes so many entries, or all if stopAfter is 0.
 func list[T any](s step, entries iter.Seq2[quorate.Versioned[T], error], stopAfter int) (result, error) {
-	keys, values := []string{}, map[string]T{}
+	keys, values, parts := []string{}, map[string]T{}, result{}
 	for entry, err := range entries {
 		if err != nil {
 			return nil, err
 		}
 		key := s.formatKey(entry.Key)
-		keys = append(keys, key)
+		keys, parts[key] = append(keys, key), partsOf(entry)
 		if !s.KeysOnly {
 			if values[key], err = entry.Value(); err != nil {
 				return nil, err
@@ -234,18 +235,28 @@ func list[T any](s step, entries iter.Seq2[quorate.Versioned[T], error], stopAft
 	if !s.KeysOnly {
 		answer["values"] = values
 	}
+	if s.Parts {
+		answer["parts"] = parts
+	}
 	return answer, nil
 }
 
+func partsOf[T any](entry quorate.Versioned[T]) [2]any {
+	if entry.SortKey == (quorate.SortKey{}) {
+		return [2]any{}
+	}
+	return [2]any{entry.PartitionKey, entry.SortKey}
+}
+
 // watch returns the function that reads the next page. The watch outlives its step, so it has a deadline of its own.
-func watch[T any](s step, bucket quorate.Bucket[T]) func(newLoop bool) (result, error) {
+func watch[T any](s step, bucket quorate.Bucket[T]) func(step) (result, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	pages := bucket.Watch(ctx, quorate.WatchOptions{
 		Prefix: s.Prefix, Existing: s.Existing, Cursor: s.Cursor, Part: s.Part[0], Parts: s.Part[1],
 	})
 	next, stop := iter.Pull2(pages)
-	return func(newLoop bool) (result, error) {
-		if newLoop {
+	return func(s step) (result, error) {
+		if s.NewLoop {
 			stop()
 			next, stop = iter.Pull2(pages)
 		}
@@ -254,13 +265,17 @@ func watch[T any](s step, bucket quorate.Bucket[T]) func(newLoop bool) (result, 
 			cancel()
 			return nil, err
 		}
-		entries := result{}
+		entries, parts := result{}, result{}
 		for _, entry := range page.Entries {
-			entries[entry.Key] = nil
+			entries[entry.Key], parts[entry.Key] = nil, partsOf(entry)
 			if entry.Found() {
 				entries[entry.Key] = must(entry.Siblings())
 			}
 		}
-		return result{"entries": entries, "cursor": page.Cursor, "complete": page.Complete, "missing": len(page.MissingNodes)}, nil
+		answer := result{"entries": entries, "cursor": page.Cursor, "complete": page.Complete, "missing": len(page.MissingNodes)}
+		if s.Parts {
+			answer["parts"] = parts
+		}
+		return answer, nil
 	}
 }

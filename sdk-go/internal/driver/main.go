@@ -22,7 +22,7 @@ type client struct {
 	*quorate.Client
 	leases map[string]*takenLease
 	// nextPage continues the latest watch.
-	nextPage func(newLoop bool) (result, error)
+	nextPage func(step) (result, error)
 
 	mu           sync.Mutex
 	heard        []string
@@ -62,7 +62,7 @@ func perform(s step) (result, error) {
 		return result{}, c.RotateToken(s.Token)
 	case "page":
 		if s.Partition == nil {
-			return c.nextPage(s.NewLoop)
+			return c.nextPage(s)
 		}
 	case "heard":
 		return result{"calls": c.heard, "attempts": c.lastAttempts}, nil

@@ -45,7 +45,7 @@ type step struct {
 	Forever, OnLost bool
 
 	Prefix, Resume  string
-	KeysOnly        bool
+	KeysOnly, Parts bool
 	PageSize, Limit int
 
 	Start, End, After string
