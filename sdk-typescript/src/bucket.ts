@@ -312,7 +312,7 @@ export class Bucket<T, K extends Key = string> {
   query(prefix: K, options: QueryOptions<K> = {}): AsyncGenerator<Versioned<T>> {
     return resumable('query', () => {
       const checked = checkedQueryOptions(options);
-      return new Query(this.store, this.scope(prefix, checked), this.codec, checked);
+      return new Query(this.store, this.scope(prefix, checked), this.codec, { ...checked, splitsKeys: true });
     });
   }
 

@@ -33,6 +33,8 @@ import { Windows } from './windows.js';
 
 /** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
+/** A failed hedge that gets no budget asks again after this time, while the first attempt is open. */
+const BUDGET_POLL_MILLIS = 100;
 const TYPES_LEVEL = 6;
 const CHANGES_LEVEL = 7;
 const QUERY_LEVEL = 8;
@@ -77,6 +79,8 @@ export class Call<R extends Request> {
   private lastFailure: QuorateError | undefined;
   private redirected = false;
   private hedged = false;
+  /** Whether the call has had its retry or hedge without budget. */
+  private movedFree = false;
   private newest: NodeAttempt | undefined;
   /** Whether an attempt has failed for good, so that the call only waits to learn its outcome. */
   private concluded = false;
@@ -99,6 +103,11 @@ export class Call<R extends Request> {
     private readonly rules: RetryRules = {},
   ) {
     this.route = new Route(scope);
+  }
+
+  /** Whether the write has certainly not been applied so far, and no node is working on it. */
+  get unapplied(): boolean {
+    return this.uncertainAttempts === 0 && this.open.every(({ boot }) => boot === undefined);
   }
 
   async run(first?: Node): Promise<ResponseTo<R>> {
@@ -209,12 +218,16 @@ export class Call<R extends Request> {
   }
 
   private send(node: Node): void {
+    const repetition = this.repetition();
     const attempt: NodeAttempt = {
       node,
       request: numbered(this.request, this.uncertainAttempts + this.open.length + 1),
       deadline: this.scope.deadline,
       pinnedBoot: this.pinnedBoot,
       boot: undefined,
+      lag: undefined,
+      needsProof: this.movedFree || repetition === 'applies-twice' || repetition === 'only-confirms',
+      outlived: false,
       windows: this.windows,
       window: undefined,
       extraPatienceMillis: 0,
@@ -223,6 +236,7 @@ export class Call<R extends Request> {
       nextReviewAt: 0,
       stranded: false,
       end: (answer) => {
+        if (attempt.lag && answer instanceof QuorateError && answer.reason === 'OVERLOADED') node.noteOverload();
         if (attempt.ended) return;
         const result = this.windows && attempt.window ? this.windows.judge(attempt.window, answer) : answer;
         release(attempt);
@@ -267,6 +281,8 @@ export class Call<R extends Request> {
   /** Turns to a better node if there is one, and the rules allow it. */
   private review(attempt: NodeAttempt, waitedMillis: number): void {
     const { host, route } = this;
+    if (attempt.node.inDoubt) this.checkConnections(attempt.node);
+    const silent = attempt.lag?.silent ?? false;
     const action = remedy({
       sent: attempt.boot !== undefined,
       waitedMillis,
@@ -275,7 +291,7 @@ export class Call<R extends Request> {
       hedged: this.hedged,
       hasWindow: attempt.window !== undefined,
       replaceable: attempt === this.newest && !this.concluded,
-      hasBudget: host.budget.available,
+      hasBudget: host.budget.available || silent,
     });
     if (action === 'wait') return;
 
@@ -284,20 +300,48 @@ export class Call<R extends Request> {
     if (action === 'move') {
       release(attempt);
       this.open.splice(this.open.indexOf(attempt), 1);
-      this.send(better);
-    } else if (action === 'replace') {
+      route.unmarkTried(attempt.node);
+      this.attempts--;
+      return this.send(better);
+    }
+    const free = silent && this.mayMoveFree(better);
+    if (better.inDoubt || !(free || host.budget.available)) return;
+    // An open attempt at that node is on a connection that has been replaced.
+    const untried = !route.hasTried(better) || this.open.some(({ node }) => node === better);
+    if (action === 'replace') {
       // A node whose success came too late can serve a write with a window again.
-      if (route.hasTried(better) && !attempt.window) return;
+      if (!untried && !attempt.window) return;
       release(attempt);
       this.open.splice(this.open.indexOf(attempt), 1);
       this.recordFailure(attempt, unanswered(attempt.node));
-      this.spendBudget();
+      this.countRetry({ free });
       this.send(better);
-    } else if (better === attempt.node || !route.hasTried(better)) {
+    } else if (untried) {
       this.hedged = true;
-      this.spendBudget();
+      this.countRetry({ free });
       this.send(better);
     }
+  }
+
+  /** Opens new connections if neither this node nor an owner answers. */
+  private checkConnections(own: Node): void {
+    const nodes = [own, ...this.probeOwners()];
+    if (!own.responsive && nodes.every((node) => node.unheard)) for (const node of nodes) node.redial();
+  }
+
+  /** Pings the owners to which the call may go, so that it need not try each connection in turn. Returns them. */
+  private probeOwners(): Node[] {
+    const owners = this.pinnedBoot === undefined ? this.route.servers(this.host.ring) : [];
+    for (const node of owners) node.probe();
+    return owners;
+  }
+
+  /**
+   * Once, a call may leave a silent or lost connection without budget. A batch has more calls than the budget has
+   * retries, and a silent node does no work that they could double.
+   */
+  private mayMoveFree(target: Node | undefined): boolean {
+    return !this.movedFree && target !== undefined && target.takesFreeMoves;
   }
 
   private alternativeTo({ node, stranded }: NodeAttempt, waitedMillis: number): Node | undefined {
@@ -358,21 +402,28 @@ export class Call<R extends Request> {
     const pinned = this.pinnedBoot !== undefined;
     const redirect = !pinned && isLocalRefusal(failure.reason) && this.mayRedirect();
     this.redirected ||= redirect;
+    const lost = failure.reason === 'CONNECTION_LOST';
+    if (lost) this.probeOwners();
+    const leaves = lost || this.open.some(({ lag }) => lag?.silent);
+    const free = leaves && this.mayMoveFree(pinned ? failed : route.choose(host.ring));
     const situation = {
       pinned,
       persistent: this.rules.persistent ?? false,
       earlierFailures: this.failures,
       millisLeft: this.scope.deadline - performance.now(),
-      hasBudget: host.budget.allowsRetryAfter(failure),
+      hasBudget: free || host.budget.allowsRetryAfter(failure),
     };
     const decision = decide(situation, { ...failure, redirect: redirect || (missedWindow && !pinned) });
     if (decision.next === 'fail') {
+      if (decision.budgetExhausted && this.open.length > 0 && !host.closed) {
+        return this.pause(BUDGET_POLL_MILLIS, () => this.retry(failed, failure, missedWindow));
+      }
       if (decision.budgetExhausted) host.counters.retriesRefused++;
       return this.proceed(undefined);
     }
     if (decision.costsBudget) {
       this.failures++;
-      this.spendBudget();
+      this.countRetry({ free });
     }
     this.pause(decision.delayMillis, () => {
       switch (decision.next) {
@@ -385,9 +436,11 @@ export class Call<R extends Request> {
     });
   }
 
-  private spendBudget(): void {
+  private countRetry({ free }: { free: boolean }): void {
     this.host.counters.retries++;
-    this.host.budget.spend();
+    if (!free) return this.host.budget.spend();
+    this.host.counters.freeMoves++;
+    this.movedFree = true;
   }
 
   private pause(millis: number, then: () => void): void {

@@ -1,9 +1,9 @@
-// Says how waiting puts, and waiting adds to a set, share a request.
-import type { Combination } from './group.js';
+// Says how waiting puts, and waiting changes of a set, share a request.
+import type { Combination, Progress } from './group.js';
 import type { WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 
-/** A set holds no more items than this. */
+/** A set holds no more items than this, and a request removes no more. */
 const MAX_SHARED_ITEMS = 1000;
 const MAX_SHARED_BYTES = 256 << 10;
 /** The nodes' default limit for key and value. A larger put is always sent, since a node may refuse it. */
@@ -11,7 +11,7 @@ const MAX_SKIPPED_BYTES = 10 << 10;
 
 /** A request that was sent without a word to the listener, which hears of each write in it instead. */
 export interface Unreported<R> {
-  readonly call: { readonly attempts: number };
+  readonly call: Progress;
   readonly result: Promise<R>;
 }
 
@@ -20,7 +20,7 @@ export interface SharedWriter {
   /** Returns the context of the client's last write of the key, if puts of that key may be skipped. */
   contextBeforePuts(scope: Scope): Uint8Array | undefined;
   sharedPut(scope: Scope, value: Uint8Array, context: Uint8Array): Unreported<WriteResult>;
-  sharedAdd(scope: Scope, items: Uint8Array[]): Unreported<unknown>;
+  sharedChange(scope: Scope, kind: 'add' | 'remove', items: Uint8Array[]): Unreported<unknown>;
 }
 
 /** Only the last value is sent, since it would replace the others at once. */
@@ -44,7 +44,9 @@ export const PUTS: Combination<{ store: SharedWriter; value: Uint8Array }, Write
   concerned: ({ reason }) => (reason === 'CONTEXT_INVALID' ? 'any' : 'last'),
 };
 
-export const ADDS: Combination<{ store: SharedWriter; items: readonly Uint8Array[] }, unknown> = {
+type SetChanges = Combination<{ store: SharedWriter; items: readonly Uint8Array[] }, unknown>;
+
+const setChanges = (kind: 'add' | 'remove'): SetChanges => ({
   count(_, parts) {
     let items = 0;
     let bytes = 0;
@@ -58,11 +60,15 @@ export const ADDS: Combination<{ store: SharedWriter; items: readonly Uint8Array
 
   send(scope, parts) {
     const items = parts.flatMap((part) => part.items);
-    const { call, result } = parts[0]!.store.sharedAdd(scope, items);
+    const { call, result } = parts[0]!.store.sharedChange(scope, kind, items);
     return { call, results: result.then((response) => parts.map(() => response)) };
   },
 
   // A temporary refusal has had its retries, and more requests would only add to the load. A lasting one may be due to
   // any of the items, for example to its size.
   concerned: ({ retryable }) => (retryable ? 'all' : 'any'),
-};
+});
+
+// These never share a request, in which an add would win over a later removal.
+export const ADDS = setChanges('add');
+export const REMOVALS = setChanges('remove');

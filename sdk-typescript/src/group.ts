@@ -13,9 +13,15 @@ export interface Member<P, R> {
   readonly report: (attempts: number, error?: QuorateError) => void;
 }
 
+/** How far the call of a shared request has come. */
+export interface Progress {
+  readonly attempts: number;
+  readonly unapplied: boolean;
+}
+
 /** A shared request that is under way. */
 export interface SharedRequest<R> {
-  readonly call: { readonly attempts: number };
+  readonly call: Progress;
   /** Resolves to the results of the writes, in their order. */
   readonly results: Promise<R[]>;
 }
@@ -39,13 +45,14 @@ interface Seat<P, R> {
   vacant: boolean;
   mustRunAlone: boolean;
   /** The request that is under way for this write. */
-  shared?: { readonly call: { readonly attempts: number }; readonly leave: () => void };
+  shared?: { readonly call: Progress; readonly leave: () => void };
 }
 
 /**
  * Consecutive writes of one kind and with equal options that wait in a lane. They all overlap in time, so applying them
  * at one moment is a valid order. Each keeps its own deadline and signal. A shared request therefore has the latest of
- * their deadlines, and is aborted only when no write waits for it any more.
+ * their deadlines, and is aborted when no write waits for it any more. If a write leaves before the request is sent,
+ * the others go on in a new one.
  */
 export class Group<P, R> {
   private seats: Seat<P, R>[] = [];
@@ -104,16 +111,20 @@ export class Group<P, R> {
     const deadline = Math.max(...seats.map(({ member }) => member.scope.deadline));
     const sharedScope = { ...scope, deadline, options: { ...scope.options, signal: ending.signal } };
     let waiting = seats.length;
-    const leave = () => {
-      if (--waiting === 0) ending.abort();
-    };
     try {
       const { call, results } = this.combination.send(sharedScope, partsOf(seats));
+      const leave = () => {
+        if (--waiting === 0 || call.unapplied) ending.abort();
+      };
       for (const seat of seats) seat.shared = { call, leave };
       (await results).forEach((result, place) => dismiss(seats[place]!, { result }));
     } catch (thrown) {
       const error = thrown as QuorateError;
-      const concerned = error.outcomeUnknown ? 'all' : this.combination.concerned(error);
+      const concerned = ending.signal.aborted
+        ? 'none'
+        : error.outcomeUnknown
+          ? 'all'
+          : this.combination.concerned(error);
       for (const seat of seats) {
         if (concerned === 'all' || (concerned === 'last' && seat === last)) {
           dismiss(seat, { error });
@@ -135,13 +146,13 @@ function dismiss<P, R>(seat: Seat<P, R>, verdict: Verdict<R>): void {
   seat.tell(verdict);
 }
 
-/** Takes out a write whose deadline or signal has come. A request that is under way for it may still be applied. */
+/** Takes out a write whose deadline or signal has come. A request that was sent for it may still be applied. */
 function giveUp<P, R>(seat: Seat<P, R>, error: QuorateError): QuorateError {
   seat.vacant = true;
-  if (seat.shared) {
-    seat.shared.leave();
+  if (seat.shared && !seat.shared.call.unapplied) {
     error.outcomeUnknown = true;
     error.message += '; the write may have been applied';
   }
+  seat.shared?.leave();
   return error;
 }

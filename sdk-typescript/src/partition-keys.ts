@@ -20,11 +20,9 @@ export class PartitionKeys {
   ) {
     // In Latin-1, each character stands for one byte.
     const separator = String.fromCharCode(separatorByte);
-    const escape = separator === '%' ? '~' : '%';
-    const escaped = [...name.toString('latin1')].map((byte) => {
-      if (byte !== separator && byte !== escape) return byte;
-      return escape + Buffer.from(byte, 'latin1').toString('hex').toUpperCase().replaceAll(separator, '~');
-    });
+    const escaped = [...name.toString('latin1')].map((byte) =>
+      byte === separator || byte === escapeByte(separator) ? sequenceFor(byte, separator) : byte,
+    );
     this.prefix = Buffer.from(escaped.join('') + separator, 'latin1');
   }
 
@@ -33,11 +31,7 @@ export class PartitionKeys {
   }
 
   sortKey(key: Uint8Array): SortKey {
-    const stored = Buffer.from(key.subarray(this.prefix.length));
-    if (!beginsAsNumber(stored)) return textOf(stored);
-    if (stored.length > DIGITS) return stored.subarray(0, -1).toString();
-    const number = BigInt(stored.toString());
-    return number <= Number.MAX_SAFE_INTEGER ? Number(number) : number;
+    return decodeSortKey(Buffer.from(key.subarray(this.prefix.length)));
   }
 
   cursor(key: Uint8Array, reverse: boolean): string {
@@ -54,6 +48,36 @@ export class PartitionKeys {
     const problem = 'the cursor is damaged, or belongs to another bucket, partition key or direction';
     throw invalidRequest(`${problem}; begin again without a cursor`, this.prefix.toString());
   }
+}
+
+/** In a key that no handle has made, an escape byte that begins neither of the two sequences stays. */
+export function splitKey(key: Buffer, separatorByte: number): { partitionKey: string; sortKey: SortKey } | undefined {
+  const end = key.indexOf(separatorByte);
+  if (end < 0) return undefined;
+  const separator = String.fromCharCode(separatorByte);
+  const escape = escapeByte(separator);
+  let name = key.subarray(0, end);
+  if (name.includes(escape)) {
+    const pieces = name.toString('latin1').split(sequenceFor(separator, separator));
+    const plain = pieces.map((piece) => piece.replaceAll(sequenceFor(escape, separator), escape));
+    name = Buffer.from(plain.join(separator), 'latin1');
+  }
+  return { partitionKey: textOf(name), sortKey: decodeSortKey(key.subarray(end + 1)) };
+}
+
+function escapeByte(separator: string): string {
+  return separator === '%' ? '~' : '%';
+}
+
+function sequenceFor(byte: string, separator: string): string {
+  return escapeByte(separator) + Buffer.from(byte, 'latin1').toString('hex').toUpperCase().replaceAll(separator, '~');
+}
+
+function decodeSortKey(stored: Buffer): SortKey {
+  if (!beginsAsNumber(stored)) return textOf(stored);
+  if (stored.length > DIGITS) return stored.subarray(0, -1).toString();
+  const number = BigInt(stored.toString());
+  return number <= Number.MAX_SAFE_INTEGER ? Number(number) : number;
 }
 
 export function encodeName(name: unknown): Buffer {

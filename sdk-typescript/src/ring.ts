@@ -66,6 +66,10 @@ export class Ring {
     return this.buckets.get(name);
   }
 
+  separator(name: string): number | undefined {
+    return this.buckets.get(name)?.separator[0];
+  }
+
   hasSeparator(name: string): boolean {
     return Boolean(this.buckets.get(name)?.separator.length);
   }

@@ -19,6 +19,11 @@ export class Route {
     this.tried.push(node);
   }
 
+  /** Takes back the mark of an attempt that has moved before it was sent. */
+  unmarkTried(node: Node): void {
+    this.tried.splice(this.tried.lastIndexOf(node), 1);
+  }
+
   hasTried(node: Node): boolean {
     return this.tried.includes(node);
   }
@@ -34,6 +39,12 @@ export class Route {
 
   owners(ring: Ring): readonly Node[] {
     return ring.owners(this.scope.bucket, this.scope.keyBytes);
+  }
+
+  /** Returns the owners to which the call may go. If the client knows none, all nodes stand in for them. */
+  servers(ring: Ring): Node[] {
+    const owners = this.owners(ring);
+    return (owners.length > 0 ? owners : ring.nodes).filter((node) => this.allows(node, ring));
   }
 
   /** Returns the best node that is not excluded. */

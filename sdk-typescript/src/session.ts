@@ -19,7 +19,15 @@ const REFRESH_INTERVAL_MILLIS = 250;
 
 /** Holds the state that all calls of one client share, and keeps its ring current. */
 export class Session implements CallHost, NodeHost {
-  readonly counters: Counters = { retries: 0, retriesRefused: 0, queueFull: 0, contextsForgotten: 0 };
+  readonly counters: Counters = {
+    retries: 0,
+    freeMoves: 0,
+    writesHeld: 0,
+    redials: 0,
+    retriesRefused: 0,
+    queueFull: 0,
+    contextsForgotten: 0,
+  };
   readonly budget = new RetryBudget();
   readonly lanes = new Lanes();
   readonly contexts = new ContextCache(this.counters);

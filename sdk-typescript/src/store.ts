@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Call, type RetryRules } from './call.js';
-import { ADDS, type SharedWriter, type Unreported } from './combinations.js';
+import { ADDS, REMOVALS, type SharedWriter, type Unreported } from './combinations.js';
 import { type Demand, wrongType } from './demands.js';
 import { invalidRequest, QuorateError } from './errors.js';
 import { expiryOfPut, lifetime, refuseTouch } from './expiry.js';
@@ -106,22 +106,24 @@ export class Store implements SharedWriter {
 
   async updateSet(
     scope: Scope,
-    { add = [], remove = [] }: { add?: Uint8Array[]; remove?: Uint8Array[] },
+    { add = [], remove = [] }: { add: Uint8Array[]; remove?: never } | { add?: never; remove: Uint8Array[] },
   ): Promise<void> {
     const { bucket, keyBytes: key } = scope;
     const message = { bucket, key, add, remove, addExpireTimes: [], options: this.mutationOptions(scope) };
     if (add.length + remove.length === 0) return;
     const runAlone = () => this.send(scope, { kind: 'update_set', message });
-    if (remove.length > 0 || scope.options.ifAbsent || scope.options.ifCurrent) {
+    if (scope.options.ifAbsent || scope.options.ifCurrent) {
       await this.inLane(scope, 'update_set', runAlone);
     } else {
-      await this.inLaneCombined(scope, 'update_set', ADDS, { store: this, items: add }, runAlone);
+      const [combination, items] = remove.length > 0 ? [REMOVALS, remove] : [ADDS, add];
+      await this.inLaneCombined(scope, 'update_set', combination, { store: this, items }, runAlone);
     }
   }
 
-  sharedAdd(scope: Scope, add: Uint8Array[]): Unreported<unknown> {
+  sharedChange(scope: Scope, kind: 'add' | 'remove', items: Uint8Array[]): Unreported<unknown> {
     const { bucket, keyBytes: key } = scope;
-    const message = { bucket, key, add, remove: [], addExpireTimes: [], options: this.mutationOptions(scope) };
+    const [add, remove] = kind === 'add' ? [items, []] : [[], items];
+    const message = { bucket, key, add, remove, addExpireTimes: [], options: this.mutationOptions(scope) };
     const call = new Call(this.session, scope, { kind: 'update_set', message });
     return { call, result: call.run() };
   }

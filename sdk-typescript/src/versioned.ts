@@ -22,6 +22,7 @@ interface Sibling {
  */
 export interface EntryJson {
   key: string;
+  partitionKey?: string;
   /** A bigint becomes its decimal digits. */
   sortKey?: string | number;
   /** Bytes become Base64. */
@@ -55,6 +56,12 @@ export class Versioned<T> {
   private readonly keysOnly: boolean;
   /** The exact key. In `key`, bytes that are not UTF-8 appear as U+FFFD. */
   readonly keyBytes: Uint8Array;
+  /**
+   * The parts of the key, as `partition` and its calls take them. The entries of a bucket's scans, watches and queries
+   * have both, unless the bucket has no separator or the key has none. Those of a handle have only the sort key.
+   */
+  declare readonly partitionKey?: string;
+  declare readonly sortKey?: SortKey;
   /** What the read achieved. The entries of a scan or query have no report. */
   readonly report: Report | undefined;
   /** Grows with every write of a key in a linearizable bucket. It is undefined elsewhere, and for an absent key. */
@@ -132,9 +139,9 @@ export class Versioned<T> {
 
   /** Gives `JSON.stringify` the key and the decoded value. If the codec fails, only the entry of a handle throws. */
   toJSON(): EntryJson {
-    if ('sortKey' in this) return this.fields();
+    if (this.sortKey !== undefined && this.partitionKey === undefined) return this.fields();
     // Programs rely on these properties, and on a conversion that does not depend on the value.
-    const own: { key: string } = Object.assign({}, this, { version: this.version?.toString() });
+    const own: { key: string } = Object.assign({}, this, this.keyFields(), { version: this.version?.toString() });
     try {
       const fields = this.fields();
       JSON.stringify(fields); // This throws for a bigint or a cycle in the value.
@@ -144,11 +151,17 @@ export class Versioned<T> {
     }
   }
 
+  private keyFields(): EntryJson {
+    const { partitionKey, sortKey } = this;
+    const fields: EntryJson = { key: this.key };
+    if (partitionKey !== undefined) fields.partitionKey = partitionKey;
+    if (sortKey !== undefined) fields.sortKey = typeof sortKey === 'bigint' ? String(sortKey) : sortKey;
+    return fields;
+  }
+
   private fields(): EntryJson {
     const { codec, stored } = this;
-    const { sortKey } = this as { sortKey?: SortKey };
-    const fields: EntryJson = { key: this.key };
-    if (sortKey !== undefined) fields.sortKey = typeof sortKey === 'bigint' ? String(sortKey) : sortKey;
+    const fields = this.keyFields();
     if (stored.length > 1 && !isMerged(codec) && !codec.resolve) fields.siblings = this.siblings.map(forJson);
     else if (stored.length > 0) fields.value = forJson(this.value);
     if (this.partial) fields.partial = true;

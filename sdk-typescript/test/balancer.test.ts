@@ -1,15 +1,8 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { isSettled, manualTicks, openSession, startOwners, topologyOf, until } from './fake-cluster.js';
-
-async function listen(context: TestContext, accept: (socket: Socket) => void): Promise<string> {
-  const server = createServer(accept).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  context.after(() => server.close());
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
+import { MAX_RETIRED } from '../src/transport/node.js';
+import { isSettled, manualTicks, openSession, startOwners, topologyOf, until, watched } from './fake-cluster.js';
+import { listen, startGateway } from './gateway.js';
 
 /** Connects a client to a load balancer that takes the nodes in turn. The ring's only address drops all connections. */
 async function balanced(context: TestContext) {
@@ -20,17 +13,7 @@ async function balanced(context: TestContext) {
   const hidden = await listen(context, (socket) => socket.destroy());
   for (const owner of owners) owner.topology = topologyOf([hidden]);
 
-  const connections = { opened: 0, closed: 0 };
-  const address = await listen(context, (socket) => {
-    const port = Number(addresses[connections.opened++ % addresses.length]!.split(':')[1]);
-    const upstream = connect(port, '127.0.0.1');
-    socket.pipe(upstream).pipe(socket);
-    for (const end of [socket, upstream]) end.on('error', () => end.destroy());
-    socket.on('close', () => {
-      connections.closed++;
-      upstream.destroy();
-    });
-  });
+  const { address, connections } = await startGateway(context, addresses);
   const { session, bucket } = openSession(context, address);
   await bucket('default').get('key');
   const seed = session.ring.nodes[1]!;
@@ -92,4 +75,23 @@ void test('a client leaves a frozen node, hedges on the new connection, and hold
   ticks(4);
   await get;
   assert.deepEqual([a.writes.length, b.operations.length], [0, 2]);
+});
+
+void test('the connections that a client has left are bounded', async (context) => {
+  const { owners, connections, seed, bucket, ticks, passSecond } = await balanced(context);
+  for (const owner of owners) {
+    owner.hold();
+    owner.announce(0);
+  }
+  await until(() => seed.share === 0);
+  for (let left = 0; left <= MAX_RETIRED; left++) {
+    const stream = seed['active']!;
+    watched(bucket('views').increment('key'));
+    await until(() => !stream.idle);
+    passSecond();
+    ticks(1);
+    await until(() => seed['active'] !== stream);
+  }
+  assert.equal(seed['retired'].size, MAX_RETIRED);
+  await until(() => connections.closed === 1);
 });

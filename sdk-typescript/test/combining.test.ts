@@ -149,6 +149,16 @@ void test('waiting adds share a request, but not across a removal', async (conte
   assert.deepEqual(added(), ['a', 'bc', 'removal', 'de']);
 });
 
+void test('waiting removals share a request, but not across an add', async (context) => {
+  const { a, notes } = await writing(context, 'carts');
+  const remove = (item: string) => notes.remove('key', [item]);
+  await Promise.all([remove('a'), remove('b'), remove('c'), notes.add('key', ['b']), remove('b'), remove('d')]);
+  assert.deepEqual(
+    a.operations.map(({ updateSet }) => `${updateSet?.add?.join('') ?? ''}-${updateSet?.remove?.join('') ?? ''}`),
+    ['-a', '-bc', 'b-', '-bd'],
+  );
+});
+
 void test('after a lasting refusal each add is made alone', async (context) => {
   const { a, notes, added } = await writing(context, 'carts');
   a.plan = ['', 'VALUE_TOO_LARGE', 'VALUE_TOO_LARGE'];

@@ -55,6 +55,7 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   context?: string;
   times?: number;
   apart?: boolean;
+  parts?: boolean;
   add?: string[];
   remove?: string[];
   assign?: Record<string, string | null>;
@@ -145,16 +146,23 @@ function queryOptionsOf(step: Step) {
   return { ...optionsOf(step), start, end, after, reverse, limit, keysOnly, pageSize };
 }
 
+function partsOf(step: Step, entries: readonly Versioned<unknown>[]): object | undefined {
+  if (!step.parts) return undefined;
+  return Object.fromEntries(entries.map(({ key, partitionKey, sortKey }) => [key, [partitionKey, sortKey]]));
+}
+
 async function list(step: Step, entries: AsyncIterable<Versioned<unknown>>, stopAfter?: number): Promise<object> {
   const keys: string[] = [];
+  const taken: Versioned<unknown>[] = [];
   const values: Record<string, unknown> | undefined = step.keysOnly ? undefined : {};
   for await (const entry of entries) {
     const key = step.binaryKeys ? toHex(entry.keyBytes) : entry.key;
     keys.push(key);
+    taken.push(entry);
     if (values) values[key] = entry.value;
     if (keys.length === stopAfter) break;
   }
-  return { keys, values, count: keys.length };
+  return { keys, values, count: keys.length, parts: partsOf(step, taken) };
 }
 
 async function watch(step: Step): Promise<object> {
@@ -166,7 +174,8 @@ async function watch(step: Step): Promise<object> {
   }
   const { value: page } = await loops.get(client)!.next();
   const entries = Object.fromEntries(page.entries.map((entry) => [entry.key, entry.found ? entry.siblings : null]));
-  return { entries, cursor: page.cursor, complete: page.complete, missing: page.missingNodes.length };
+  const parts = partsOf(step, page.entries);
+  return { entries, parts, cursor: page.cursor, complete: page.complete, missing: page.missingNodes.length };
 }
 
 const written = ({ context, report, version = 0n }: WriteResult) => ({
@@ -262,13 +271,13 @@ async function perform(step: Step): Promise<object | void> {
       const [value] = await Promise.all(Array.from({ length: step.times ?? 1 }, once));
       return { value: String(value) };
     }
-    case 'add': {
+    case 'add':
+    case 'remove': {
+      const { op } = step;
       const calls = step.apart ? step.items.map((item) => [item]) : [step.items];
-      await Promise.all(calls.map((items) => bucketOf(step).add(keyOf(step), items, options)));
+      await Promise.all(calls.map((items) => bucketOf(step)[op](keyOf(step), items, options)));
       return;
     }
-    case 'remove':
-      return bucketOf(step).remove(keyOf(step), step.items, options);
     case 'members':
       return { members: await bucketOf(step).members(keyOf(step), options) };
     case 'lease': {

@@ -5,7 +5,7 @@ import { Bucket } from '../src/bucket.js';
 import { type Codec, type Settings, text } from '../src/index.js';
 import { Session } from '../src/session.js';
 import type { Node } from '../src/transport/node.js';
-import { TICK_MILLIS } from '../src/transport/ticker.js';
+import { TICK_MILLIS, Ticker } from '../src/transport/ticker.js';
 import { FakeNode, type Operation, refusal } from './fake-node.js';
 
 export const HOUR = 3_600_000;
@@ -86,7 +86,7 @@ export async function startOwners(context: TestContext, offersPings = true) {
   return { owners, addresses };
 }
 
-/** Replaces `setInterval`, so that the client's ticks come only from the returned function. */
+/** Replaces `setInterval`, so that the client's ticks come only from the returned function. Its ages go by them too. */
 export function manualTicks(context: TestContext): { tick: () => void; running: () => number } {
   const intervals = new Map<object, { task: () => void; millis: number; leftMillis: number }>();
   const clear = globalThis.clearInterval;
@@ -96,7 +96,17 @@ export function manualTicks(context: TestContext): { tick: () => void; running: 
     return timer;
   });
   context.mock.method(globalThis, 'clearInterval', (timer: NodeJS.Timeout) => intervals.delete(timer) || clear(timer));
+  let passedMillis = 0;
+  context.mock.method(Ticker.prototype, 'now', () => {
+    const then = passedMillis;
+    return {
+      get ageMillis() {
+        return passedMillis - then;
+      },
+    };
+  });
   const tick = () => {
+    passedMillis += TICK_MILLIS;
     for (const interval of [...intervals.values()]) {
       interval.leftMillis -= TICK_MILLIS;
       if (interval.leftMillis > 0) continue;
@@ -119,6 +129,7 @@ export function isSettled(node: Node, owner: Owner): boolean {
   const stream = node['active'];
   if (!stream) return true;
   if (!stream.greeting) return owner.frozen || owner.ignored !== undefined;
+  if (node['successor']) return owner.frozen;
   if (node['queue'].length > 0) return false;
   return owner.frozen || (!stream.lag.pinging && (!owner.prompt || node['waiting'].size === 0));
 }

@@ -106,12 +106,12 @@ for (const pings of [true, false]) {
   });
 }
 
-void test('nothing is hedged without budget', async (context) => {
+void test('no call leaves a node that is only late without budget', async (context) => {
   const { a, session, bucket, pass } = await cluster(context);
   while (session.budget.available) session.budget.spend();
   a.freeze();
   const get = watched(bucket('default').get('key'));
-  await pass(1000);
+  await pass(500);
   assert.deepEqual([get.ended, session.counters.retries], [false, 0]);
 });
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
-import { bytes, type SortKey } from '../src/index.js';
-import { encodeName, encodeSortKey, PartitionKeys } from '../src/partition-keys.js';
+import { bytes, type SortKey, type Versioned } from '../src/index.js';
+import { encodeName, encodeSortKey, PartitionKeys, splitKey } from '../src/partition-keys.js';
 import { connected } from './fake-node.js';
 
 async function partitioned(context: TestContext) {
@@ -28,6 +28,7 @@ void test('keys and cursors are those of the vectors that all SDKs share', () =>
     const sortKey = kind === 'number' ? numberOf(given) : textOf(given);
     const key = Buffer.from(hex, 'hex');
     assert.deepEqual([keys.key(encodeSortKey(sortKey)), keys.sortKey(key)], [key, sortKey], note);
+    assert.deepEqual(splitKey(key, parseInt(separator, 16)), { partitionKey: textOf(name), sortKey }, note);
     assert.deepEqual([keys.cursor(key, false), keys.cursor(key, true)], [forward, backward], note);
     assert.deepEqual([keys.keyIn(forward, false), keys.keyIn(backward, true)], [key, key], note);
   }
@@ -125,3 +126,25 @@ void test('only so many calls wait for the separator, and their places become fr
   await assert.rejects(elsewhere.key(1), { reason: 'BUCKET_NOT_FOUND' });
   assert.equal(client.counters.queueFull, 1);
 });
+
+for (const call of ['scan', 'watch']) {
+  void test(`the entries of a ${call} have the parts of their keys`, async (context) => {
+    const { node, bucket } = await connected(context);
+    node.topology.level = 8;
+    node.keys = ['a%2Fb%252F/09223372036854775807', '100%/x/y', '/', 'whole'].map((key) => Buffer.from(key));
+    const list = async () => {
+      const entries: Versioned<unknown>[] = [];
+      if (call === 'scan') for await (const entry of bucket.scan()) entries.push(entry);
+      const watch = bucket.watch('', { existing: true });
+      while (call === 'watch' && entries.length === 0) entries.push(...(await watch.next()).value.entries);
+      return entries;
+    };
+    const partsOf = ({ partitionKey, sortKey }: Versioned<unknown>) => [partitionKey, sortKey];
+    assert.deepEqual((await list()).flatMap(partsOf), Array(8).fill(undefined));
+
+    node.topology.buckets = [{ name: 'default', id: 5, separator: Buffer.from('/') }];
+    const entries = await list();
+    assert.deepEqual(entries.flatMap(partsOf), ['a/b%2F', 2n ** 63n - 1n, '100%', 'x/y', '', '', undefined, undefined]);
+    assert.match(JSON.stringify(entries[0]), /"context":.*"partitionKey":"a\/b%2F","sortKey":"9223372036854775807"/);
+  });
+}

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LEASE } from '../demands.js';
 import { outcomeUnknown, QuorateError, refused } from '../errors.js';
 import type { GetResponse } from '../generated/quorate/kv/v1/kv_service.js';
+import { Moment } from '../moment.js';
 import type { Options } from '../options.js';
 import { EMPTY } from '../protocol.js';
 import type { Scope } from '../scope.js';
@@ -16,17 +17,6 @@ export const SKEW_MARGIN_MILLIS = 1000;
 const LATE_PUT_MILLIS = 30_000;
 const FIRST_PAUSE_MILLIS = 250;
 const MAX_PAUSE_MILLIS = 4000;
-
-/** The monotonic clock stands still while the machine is suspended, and the wall clock can be set back. */
-export class Moment {
-  readonly monotonic = performance.now();
-  private readonly wall = Date.now();
-
-  /** The time since then, on the clock that has advanced more. */
-  get ageMillis(): number {
-    return Math.max(performance.now() - this.monotonic, Date.now() - this.wall);
-  }
-}
 
 /** The value of a lease is a random word, followed by a space and the holder's name if there is one. */
 export function holderIn({ siblings }: GetResponse): string | undefined {

@@ -1,9 +1,10 @@
-// What scans and queries share.
+// What scans, watches and queries share.
 import type { AnyCodec } from '../codecs.js';
 import { invalidRequest } from '../errors.js';
 import { refuseTouch } from '../expiry.js';
 import type { ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
 import { warnOfWriteOptions } from '../options.js';
+import { splitKey } from '../partition-keys.js';
 import { KEYS_ONLY_CONTEXT } from '../protocol.js';
 import type { Scope } from '../scope.js';
 import { Versioned } from '../versioned.js';
@@ -21,10 +22,12 @@ export function listed<T>(
   codec: AnyCodec<T>,
   { key, siblings, context, partial }: ScanResponse_Entry,
   { keysOnly }: { keysOnly?: boolean },
+  separator: number | undefined,
 ): Versioned<T> {
   const keyBytes = Buffer.from(key);
   const seen = keysOnly ? Buffer.from(KEYS_ONLY_CONTEXT) : context;
-  return new Versioned(codec, keyBytes.toString(), siblings, seen, partial, { keyBytes, keysOnly });
+  const entry = new Versioned(codec, keyBytes.toString(), siblings, seen, partial, { keyBytes, keysOnly });
+  return separator === undefined ? entry : Object.assign(entry, splitKey(keyBytes, separator));
 }
 
 /**

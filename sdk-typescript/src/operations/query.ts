@@ -23,12 +23,13 @@ export class Query<T> {
   private after: Uint8Array | undefined;
   /** How many keys the limit leaves to later pages. */
   private wanted: number;
+  private separator: number | undefined;
 
   constructor(
     private readonly store: Store,
     private readonly scope: Scope,
     private readonly codec: AnyCodec<T>,
-    private readonly options: QueryOptions<Key>,
+    private readonly options: QueryOptions<Key> & { readonly splitsKeys?: boolean },
   ) {
     checkListing('queries', scope);
     const { reverse = false, keysOnly = false } = options;
@@ -43,7 +44,7 @@ export class Query<T> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Versioned<T>> {
     while (true) {
       const entry = this.remaining.shift();
-      if (entry) yield listed(this.codec, entry, this.options);
+      if (entry) yield listed(this.codec, entry, this.options, this.separator);
       else if (this.after) await this.readPage(this.after);
       else return;
     }
@@ -56,6 +57,7 @@ export class Query<T> {
     const { entries, resumeAfter: after } = await this.store.queryPage(scope, { ...this.range, after: behind, limit });
     // A concurrent loop over the same query may have taken this page meanwhile.
     if (behind !== this.after) return;
+    if (this.options.splitsKeys) this.separator = this.store.session.ring.separator(scope.bucket);
     this.remaining = entries;
     this.wanted -= entries.length;
     // A page that covers only deleted keys is empty, and is not the end.

@@ -19,10 +19,10 @@ export class Scan<T> {
   /** This is undefined after the last page. */
   private nextPageToken: Uint8Array | undefined;
   private lastKey: Uint8Array | undefined;
-  /** This is undefined before the first page, and in a scan that uses no positions. */
+  /** This is undefined before the first page. Its id is a part of positions, and its separator divides the keys. */
   private bucket: HashedBucket | undefined;
 
-  /** @param usesPositions Positions contain the bucket's id, and finding the current one costs a request. */
+  /** @param usesPositions Positions contain the bucket's id, so such a scan fails if the ring lacks the bucket. */
   constructor(
     private readonly store: Store,
     private readonly scope: Scope & { readonly options: ScanOptions },
@@ -57,16 +57,17 @@ export class Scan<T> {
 
   private give(entry: ScanResponse_Entry): Versioned<T> {
     this.lastKey = entry.key;
-    return listed(this.codec, entry, this.scope.options);
+    return listed(this.codec, entry, this.scope.options, this.bucket?.separator[0]);
   }
 
   private async readPage(token: Uint8Array): Promise<void> {
     const deadline = this.store.session.deadlineAfter(this.scope.options.timeout);
-    const fetchRing = this.usesPositions && !this.bucket;
+    const fetchRing = !this.bucket;
     const page = await this.store.scanPage({ ...this.scope, deadline }, token, { fetchRing });
     // A concurrent loop over the same cursor may have taken this page meanwhile.
     if (token !== this.nextPageToken) return;
-    if (fetchRing) this.bucket = this.checkedBucket();
+    const { ring } = this.store.session;
+    if (fetchRing) this.bucket = this.usesPositions ? this.checkedBucket() : ring.bucket(this.scope.bucket);
 
     const firstNew = page.entries.findIndex(({ key }) => this.isAfterStart(key));
     this.remaining = firstNew < 0 ? [] : page.entries.slice(firstNew);

@@ -1,17 +1,21 @@
 import { Call } from '../call.js';
 import type { AnyCodec } from '../codecs.js';
-import type { ChangesResponse, ScanResponse, ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
+import type { ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
 import { Consistency, Mode } from '../generated/quorate/kv/v1/types.js';
+import type { HashedBucket } from '../hash.js';
 import type { WatchOptions } from '../options.js';
-import { EMPTY, toDuration } from '../protocol.js';
+import { EMPTY, type Request, type ResponseTo, toDuration } from '../protocol.js';
 import type { Scope } from '../scope.js';
 import type { Session } from '../session.js';
-import { Versioned } from '../versioned.js';
+import type { Versioned } from '../versioned.js';
 import type { WatchPage } from '../watch.js';
+import { listed } from './listing.js';
 import { formatCursor, parseCursor, type WatchPosition } from './watch-position.js';
 
 /** A node that waited much longer for a change would look as if it hung. */
 const WAIT_MILLIS = 200;
+
+type PageRequest<K = 'scan' | 'changes'> = Extract<Request, { kind: K }>;
 
 interface Filters {
   readonly bucket: string;
@@ -47,6 +51,8 @@ class Feed<T> {
   closed = false;
   private readonly filters: Filters;
   private at: WatchPosition | undefined;
+  /** This is undefined until a page has had entries. */
+  private bucket: HashedBucket | undefined;
   private unhandled: WatchPage<T> | undefined;
 
   constructor(
@@ -80,11 +86,12 @@ class Feed<T> {
     const scope = { ...this.scope, deadline: session.deadlineAfter(timeout) };
     // The feed's cursor is taken before the scan, so that it covers the changes during the scan.
     if (at.scanToken && at.feed.length > 0) {
-      const { entries, nextPageToken } = await readExisting(session, scope, filters, at.scanToken);
+      const { entries, nextPageToken } = await this.fetch(scope, existingRequest(filters, at.scanToken));
       this.at = { ...at, scanToken: nextPageToken.length > 0 ? nextPageToken : undefined };
       return { entries: this.decode(entries), cursor: formatCursor(this.at), complete: false, missingNodes: [] };
     }
-    const { entries, cursor: feed, complete, missingNodes } = await readChanges(session, scope, filters, at.feed);
+    const request = changesRequest(scope, filters, at.feed);
+    const { entries, cursor: feed, complete, missingNodes } = await this.fetch(scope, request);
     this.at = { ...at, feed };
     return {
       entries: this.decode(entries),
@@ -94,15 +101,24 @@ class Feed<T> {
     };
   }
 
+  /** For the first entries, it also asks their node for the separator, since the ring may be older than the bucket. */
+  private async fetch<R extends PageRequest>(scope: Scope, request: R): Promise<ResponseTo<R>> {
+    const { session } = this;
+    const call = new Call(session, scope, request, { persistent: true });
+    const page = await call.run();
+    if (!this.bucket && page.entries.length > 0) {
+      await session.fetchRing(scope.deadline, scope.options.signal, call.answeredBy);
+      this.bucket = session.ring.bucket(scope.bucket);
+    }
+    return page;
+  }
+
   private decode(entries: readonly ScanResponse_Entry[]): Versioned<T>[] {
-    return entries.map(({ key, siblings, context, partial }) => {
-      const keyBytes = Buffer.from(key);
-      return new Versioned(this.codec, keyBytes.toString(), siblings, context, partial, { keyBytes });
-    });
+    return entries.map((entry) => listed(this.codec, entry, {}, this.bucket?.separator[0]));
   }
 }
 
-function readExisting(session: Session, scope: Scope, filters: Filters, pageToken: Uint8Array): Promise<ScanResponse> {
+function existingRequest(filters: Filters, pageToken: Uint8Array): PageRequest<'scan'> {
   const options = { consistency: Consistency.QUORUM, mode: Mode.STRICT, blockingRepair: false };
   const message = {
     ...filters,
@@ -114,18 +130,13 @@ function readExisting(session: Session, scope: Scope, filters: Filters, pageToke
     allBuckets: false,
     knowsGroups: true,
   };
-  return new Call(session, scope, { kind: 'scan', message }, { persistent: true }).run();
+  return { kind: 'scan', message };
 }
 
-function readChanges(session: Session, scope: Scope, filters: Filters, cursor: Uint8Array): Promise<ChangesResponse> {
+function changesRequest(scope: Scope, filters: Filters, cursor: Uint8Array): PageRequest<'changes'> {
   const millisLeft = Math.max(0, scope.deadline - performance.now());
   const wait = cursor.length > 0 ? toDuration(Math.min(WAIT_MILLIS, millisLeft / 4)) : undefined;
-  return new Call(
-    session,
-    scope,
-    { kind: 'changes', message: { ...filters, cursor, wait } },
-    { persistent: true },
-  ).run();
+  return { kind: 'changes', message: { ...filters, cursor, wait } };
 }
 
 function hashRange(part: WatchOptions['part']): Pick<Filters, 'firstHash' | 'lastHash'> {

@@ -2,6 +2,7 @@ import type { QuorateError } from '../errors.js';
 import type { AttemptWindow } from '../generated/quorate/kv/v1/kv_service.js';
 import type { Request, Response } from '../protocol.js';
 import type { Windows } from '../windows.js';
+import type { Lag } from './lag.js';
 
 /** One request on its way to one node. */
 export interface Attempt {
@@ -12,6 +13,12 @@ export interface Attempt {
   readonly pinnedBoot: bigint | undefined;
   /** The node's boot is recorded here when the request is sent. Until then, nothing can have been written. */
   boot: bigint | undefined;
+  /** The lag of the stream on which it was sent. */
+  lag: Lag | undefined;
+  /** Whether the call could not leave a node that hangs, or not free. It is held until the node has just answered. */
+  readonly needsProof: boolean;
+  /** Whether it has stayed unsent beyond the end of a connection. */
+  outlived: boolean;
   /** If the attempt may write a latest value or a set, its window is taken from these when it is sent, and recorded. */
   readonly windows: Windows | undefined;
   window: AttemptWindow | undefined;

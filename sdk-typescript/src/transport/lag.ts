@@ -4,7 +4,9 @@ import { TICK_MILLIS } from './ticker.js';
 /** A call that has waited for longer than this makes the client look at its node. */
 export const USUAL_WAIT_MILLIS = 10;
 const PING_INTERVAL_MILLIS = 100;
-const SILENCE_MILLIS = 500;
+export const SILENCE_MILLIS = 500;
+/** Twice this time is less than a silence, so a call knows how the other owners are when its node becomes silent. */
+export const DOUBT_MILLIS = 200;
 /** An idle client stops timing an unanswered ping at this age, so that it has no running timer. */
 const MAX_IDLE_TIMING_MILLIS = 1000;
 
@@ -17,7 +19,7 @@ export class Lag {
   answersPings = false;
   /** Whether a ping has had no pong yet. */
   pinging = false;
-  /** The time for which calls have waited since the node's last message. */
+  /** The time for which calls or a ping have waited since the node's last message. */
   private quietMillis = 0;
   private sincePingMillis = Infinity;
   private lastPingMillis = 0;
@@ -29,9 +31,14 @@ export class Lag {
     return Math.max(this.lastPingMillis - this.lowestMillis, this.overdueMillis);
   }
 
-  /** Whether calls have waited so long without any message that the node is late, whatever the other nodes do. */
+  /** Whether the client has waited so long without any message that the node is late, whatever the other nodes do. */
   get silent(): boolean {
     return this.quietMillis > SILENCE_MILLIS;
+  }
+
+  /** Whether the stream is silent, or is likely to become so. */
+  get inDoubt(): boolean {
+    return this.silent || (this.stalled && Math.min(this.sincePingMillis, this.quietMillis) > DOUBT_MILLIS);
   }
 
   /** Whether the node seems to hang at this moment, rather than to be slow. */
@@ -56,7 +63,7 @@ export class Lag {
 
   tick(callsWait: boolean): void {
     this.sincePingMillis += TICK_MILLIS;
-    if (callsWait) this.quietMillis += TICK_MILLIS;
+    if (callsWait || this.pinging) this.quietMillis += TICK_MILLIS;
   }
 
   /** Until the first pong, the wait for the greeting stands in for the lowest time. So a distant node is not late. */

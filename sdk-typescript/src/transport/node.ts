@@ -1,14 +1,16 @@
 import type { Counters } from '../counters.js';
 import { QuorateError } from '../errors.js';
 import type { PipelineResponse_Greeting } from '../generated/quorate/kv/v1/kv_service.js';
+import type { Moment } from '../moment.js';
 import { FULL_SHARE, TOLERATED_LAG_MILLIS } from '../order.js';
 import { payloadBytes } from '../protocol.js';
 import { PATIENCE_MILLIS } from '../retry.js';
 import { warnOnce } from '../warnings.js';
 import type { Attempt } from './attempt.js';
 import type { Credentials } from './credentials.js';
-import { USUAL_WAIT_MILLIS } from './lag.js';
+import { DOUBT_MILLIS, SILENCE_MILLIS, USUAL_WAIT_MILLIS } from './lag.js';
 import { Pipeline, type PipelineOwner } from './pipeline.js';
+import { Redials } from './redials.js';
 import { grpcError } from './status.js';
 import { TICK_MILLIS, type Ticker, type Ticking } from './ticker.js';
 
@@ -22,6 +24,12 @@ const REPLACEMENT_TIMEOUT_SECONDS = 1;
 const RENEWAL_INTERVAL_MILLIS = 1000;
 /** Calls wait for the greeting on a stream with a new token, so this is shorter than their default timeout. */
 const RENEWAL_TIMEOUT_SECONDS = 3;
+/** An answer shows for this long that a stream works. */
+const PROOF_LIFETIME_MILLIS = 1000;
+/** For this time after it has answered OVERLOADED, a node gets no retry or hedge without budget. */
+const OVERLOAD_MEMORY_MILLIS = 1000;
+/** So many earlier streams may still wait for answers. */
+export const MAX_RETIRED = 32;
 
 /** What a node needs from its client. */
 export interface NodeHost {
@@ -44,13 +52,17 @@ export class Node implements PipelineOwner, Ticking {
   /** A node is down from the failure of its connection until it greets on another. */
   down = false;
   private readonly queue: Attempt[] = [];
-  /** The attempts, queued or sent, for which calls still wait. */
+  /** Up to MAX_QUEUED writes that wait for a pong, oldest first. */
+  private readonly held = new Set<Attempt>();
+  /** The attempts, sent or not, for which calls still wait. */
   private readonly waiting = new Set<Attempt>();
   /** Pages that were sent and do not count as waiting yet, each with the timer that ends this. */
   private readonly recentPages = new Map<Attempt, NodeJS.Timeout>();
   /** The sum of this node's ticks. */
   private tickedMillis = 0;
   private nextReconnectAt = 0;
+  private readonly redials = new Redials();
+  private overloadedAt: Moment | undefined;
   private active: Pipeline | undefined;
   /** A stream with a new token, or on a new connection. It becomes the active one when the node greets on it. */
   private successor: Pipeline | undefined;
@@ -82,6 +94,38 @@ export class Node implements PipelineOwner, Ticking {
     return !this.responsive || this.share === 0 || this.lagMillis > TOLERATED_LAG_MILLIS;
   }
 
+  get inDoubt(): boolean {
+    return this.active?.lag.inDoubt ?? false;
+  }
+
+  /** Whether the node is down, or has been asked and has not answered for as long as a silence takes. */
+  get unheard(): boolean {
+    return this.down || (this.inDoubt && this.active!.proofAgeMillis >= SILENCE_MILLIS);
+  }
+
+  /** This may hold without a connection, since an attempt is then sent only after a greeting. */
+  get takesFreeMoves(): boolean {
+    if (this.active?.greeting && this.active.lag.silent) return false;
+    return !this.overloadedAt || this.overloadedAt.ageMillis > OVERLOAD_MEMORY_MILLIS;
+  }
+
+  noteOverload(): void {
+    this.overloadedAt = this.host.ticker.now();
+  }
+
+  /** Pings the node unless it has just answered. */
+  probe(): void {
+    this.demandProof(DOUBT_MILLIS);
+  }
+
+  /** Opens a connection beside one that a gateway on the way may have forgotten. The node may also just be paused. */
+  redial(): void {
+    const { active, host, redials } = this;
+    // A load balancer gets its new connections sooner.
+    if (!active?.greeting || this.successor || host.ring.isOnlySeed(this)) return;
+    if (redials.claim(host.ticker.now(), active.proofAgeMillis)) this.openSecondConnection(redials.greetingSeconds);
+  }
+
   /** Lets a node that is down or late show that it has recovered. */
   check(): void {
     const { active, host } = this;
@@ -99,12 +143,7 @@ export class Node implements PipelineOwner, Ticking {
 
   /** Queues an attempt, and connects if necessary. */
   send(attempt: Attempt): void {
-    if (this.queue.length === MAX_QUEUED) {
-      this.host.counters.queueFull++;
-      const message = `${MAX_QUEUED} calls of this client wait for ${this.address}; make fewer at once`;
-      attempt.end(new QuorateError('OVERLOADED', message));
-      return;
-    }
+    if (this.queue.length >= MAX_QUEUED) return this.refuseSurplus(attempt);
     if (this.nextRenewalAt !== undefined && !this.successor && performance.now() >= this.nextRenewalAt) {
       this.successor = this.open(this.active?.channel, RENEWAL_TIMEOUT_SECONDS);
     }
@@ -119,6 +158,7 @@ export class Node implements PipelineOwner, Ticking {
 
   /** Notes that no call waits for the attempt any more. */
   release(attempt: Attempt): void {
+    if (attempt.boot === undefined) this.held.delete(attempt);
     if (this.waiting.delete(attempt)) return;
     clearTimeout(this.recentPages.get(attempt));
     this.recentPages.delete(attempt);
@@ -127,7 +167,8 @@ export class Node implements PipelineOwner, Ticking {
   tick(): boolean {
     const callsWait = this.waiting.size > 0;
     this.tickedMillis += TICK_MILLIS;
-    this.active?.lag.tick(callsWait);
+    if (this.active) this.tickLag(this.active, callsWait);
+    for (const old of this.retired) this.tickLag(old, !old.idle);
     if (callsWait) {
       this.check();
       this.leaveIfAiling();
@@ -153,7 +194,7 @@ export class Node implements PipelineOwner, Ticking {
     this.nextRenewalAt = undefined;
     this.down = true;
     this.host.connected.delete(this);
-    for (const attempt of this.queue.splice(0)) attempt.end(grpcError(this.address, cause, 'CONNECT_FAILED'));
+    for (const attempt of this.takeUnsent()) attempt.end(grpcError(this.address, cause, 'CONNECT_FAILED'));
     this.host.refresh();
   }
 
@@ -161,10 +202,11 @@ export class Node implements PipelineOwner, Ticking {
     if (pipeline === this.successor) this.promoteSuccessor();
     if (pipeline === this.active) {
       this.down = false;
+      if (this.held.size > 0 && this.demandProof(PROOF_LIFETIME_MILLIS)) this.queue.push(...this.takeUnsent());
       if (pipeline.lag.timing) this.host.ticker.add(this);
     }
     for (const old of this.retired) {
-      if (old.idle) this.discard(old, new Error('the stream has been replaced'));
+      if (old.idle || this.retired.size > MAX_RETIRED) this.discard(old, new Error('the stream has been replaced'));
     }
     if (epoch > this.host.ring.epoch) this.host.refresh(this);
     this.flushSoon();
@@ -172,7 +214,9 @@ export class Node implements PipelineOwner, Ticking {
 
   onEnd(pipeline: Pipeline, cause: Error): void {
     if (pipeline === this.active && !this.successor) {
-      this.disconnect(cause);
+      if (pipeline.greeting && grpcError(this.address, cause, 'CONNECTION_LOST').reason === 'CONNECTION_LOST')
+        this.reconnect(cause);
+      else this.disconnect(cause);
       return;
     }
     if (pipeline === this.active) {
@@ -183,6 +227,52 @@ export class Node implements PipelineOwner, Ticking {
     }
     this.discard(pipeline, cause);
     this.flushSoon();
+  }
+
+  /** A gateway may have reset an idle connection, which says nothing about the node. So unsent attempts get one more. */
+  private reconnect(cause: Error): void {
+    const unsent = this.takeUnsent().filter(({ ended }) => !ended);
+    this.queue.push(...unsent.filter(({ outlived }) => outlived));
+    this.disconnect(cause);
+    for (const attempt of unsent) {
+      attempt.outlived = true;
+      if (!attempt.ended) this.send(attempt);
+    }
+  }
+
+  /** Removes the held and the queued attempts, and returns them oldest first. */
+  private takeUnsent(): Attempt[] {
+    const unsent = [...this.held, ...this.queue.splice(0)];
+    this.held.clear();
+    return unsent;
+  }
+
+  /** Returns whether the node has answered within this time, or offers no pings. Otherwise a ping is open afterwards. */
+  private demandProof(withinMillis: number): boolean {
+    const { active } = this;
+    if (!active?.lag.answersPings || active.proofAgeMillis <= withinMillis) return true;
+    if (!active.lag.pinging) active.ping();
+    this.host.ticker.add(this);
+    return false;
+  }
+
+  private hold(write: Attempt): void {
+    if (this.held.size === MAX_QUEUED) return this.refuseSurplus(write);
+    this.held.add(write);
+    this.host.counters.writesHeld++;
+  }
+
+  private refuseSurplus(attempt: Attempt): void {
+    this.host.counters.queueFull++;
+    const message = `${MAX_QUEUED} calls of this client wait for ${this.address}; make fewer at once`;
+    attempt.end(new QuorateError('OVERLOADED', message));
+  }
+
+  /** Calls that had no budget may leave a stream as soon as it is silent. */
+  private tickLag({ lag }: Pipeline, callsWait: boolean): void {
+    const wasSilent = lag.silent;
+    lag.tick(callsWait);
+    if (lag.silent && !wasSilent) for (const attempt of this.waiting) attempt.nextReviewAt = 0;
   }
 
   private beginWait(attempt: Attempt): void {
@@ -230,7 +320,12 @@ export class Node implements PipelineOwner, Ticking {
   private replaceConnection(): void {
     if (!this.active?.greeting || this.successor || performance.now() < this.nextReconnectAt) return;
     this.nextReconnectAt = performance.now() + RECONNECT_INTERVAL_MILLIS;
-    this.successor = this.open(undefined, REPLACEMENT_TIMEOUT_SECONDS);
+    this.openSecondConnection(REPLACEMENT_TIMEOUT_SECONDS);
+  }
+
+  private openSecondConnection(greetingTimeoutSeconds: number): void {
+    this.host.counters.redials++;
+    this.successor = this.open(undefined, greetingTimeoutSeconds);
   }
 
   private get replacingConnection(): boolean {
@@ -263,7 +358,7 @@ export class Node implements PipelineOwner, Ticking {
       const metadata = this.host.credentials.metadataFor(this.address);
       const channel = sharedChannel ?? this.host.credentials.openChannel(this.address);
       this.host.connected.add(this);
-      return new Pipeline(this, channel, metadata, greetingTimeoutSeconds);
+      return new Pipeline(this, this.host.ticker, channel, metadata, greetingTimeoutSeconds);
     } catch (cause) {
       this.disconnect(cause as Error);
       return undefined;
@@ -297,13 +392,18 @@ export class Node implements PipelineOwner, Ticking {
     const batch: Attempt[] = [];
     let taken = 0;
     let bytes = 0;
+    let proven: boolean | undefined;
     for (const attempt of this.queue) {
       if (batch.length === MAX_BATCH_OPERATIONS || bytes >= FULL_BATCH_BYTES) break;
       taken++;
+      if (attempt.ended) continue;
       const refusal = this.refusal(attempt, greeting);
       if (refusal) {
         attempt.end(refusal);
-      } else if (!attempt.ended) {
+      } else if (attempt.needsProof && !(proven ??= this.demandProof(PROOF_LIFETIME_MILLIS))) {
+        this.hold(attempt);
+      } else {
+        attempt.lag = this.active?.lag;
         attempt.boot = greeting.boot;
         this.beginWait(attempt);
         if (attempt.request.kind === 'scan' || attempt.request.kind === 'changes') this.deferWait(attempt);

@@ -14,11 +14,13 @@ import {
   ScanResponse,
 } from '../generated/quorate/kv/v1/kv_service.js';
 import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
+import type { Moment } from '../moment.js';
 import { FULL_SHARE } from '../order.js';
 import { type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
 import type { Attempt } from './attempt.js';
 import { Lag } from './lag.js';
 import { grpcError, statusError, unaryError } from './status.js';
+import type { Ticker } from './ticker.js';
 
 const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
 const CHANGES = '/quorate.kv.v1.KvService/Changes';
@@ -61,10 +63,12 @@ export class Pipeline {
   private timeMillis = 0;
   private leadMillis = 0;
   private toldAt = 0;
+  private provenAt: Moment | undefined;
   private closed = false;
 
   constructor(
     private readonly owner: PipelineOwner,
+    private readonly ticker: Ticker,
     readonly channel: grpc.Client,
     private readonly metadata: grpc.Metadata,
     private readonly greetingTimeoutSeconds = MAX_SILENT_SECONDS,
@@ -90,6 +94,14 @@ export class Pipeline {
 
   get idle(): boolean {
     return this.inFlight.size === 0 && this.unaryCalls.size === 0;
+  }
+
+  /**
+   * The time since the last greeting, pong or outcome. Other messages do not prove that the stream works, since they may
+   * have lain in the socket while this process was frozen.
+   */
+  get proofAgeMillis(): number {
+    return this.provenAt?.ageMillis ?? Infinity;
   }
 
   /** Sends the attempts, and calls `written` when gRPC is ready for more. */
@@ -186,6 +198,7 @@ export class Pipeline {
     this.timeMillis = Number(timeMillis);
     this.leadMillis = Number(leadMillis);
     this.toldAt = performance.now();
+    if (greeting || pong || outcomes.length > 0) this.provenAt = this.ticker.now();
     if (pong) this.lag.ponged();
     if (greeting && !this.greeting) {
       this.greeting = greeting;

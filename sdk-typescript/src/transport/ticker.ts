@@ -1,3 +1,5 @@
+import { Moment } from '../moment.js';
+
 export const TICK_MILLIS = 5;
 
 export interface Ticking {
@@ -15,6 +17,11 @@ export interface Ticking {
 export class Ticker {
   private readonly members = new Set<Ticking>();
   private timer: NodeJS.Timeout | undefined;
+
+  /** An age must include the time in which the process was idle or frozen, so ticks cannot measure it. */
+  now(): Moment {
+    return new Moment();
+  }
 
   add(member: Ticking): void {
     this.members.add(member);
