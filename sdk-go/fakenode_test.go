@@ -22,11 +22,12 @@ import (
 // fakeNode is a cluster of one node, for orders of events that a real node cannot be made to follow.
 // The value of every key is the token of the stream that reads it. All functions are optional.
 type fakeNode struct {
-	admits    func(token string) bool
-	beforePut func()
-	scan      func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
-	query     func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
-	changes   func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error)
+	admits          func(token string) bool
+	beforePut       func()
+	refusesTopology func() bool
+	scan            func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
+	query           func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
+	changes         func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error)
 	// describe changes the topology, and perform replaces the answers.
 	describe func(*kvpb.Topology)
 	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
@@ -60,6 +61,9 @@ func (f fakeNode) start(t testing.TB, config Config) Bucket[string] {
 func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 	switch method, _ := grpc.MethodFromServerStream(stream); method {
 	case topologyMethod:
+		if f.refusesTopology != nil && f.refusesTopology() {
+			return refusal(ReasonOverloaded)
+		}
 		topology := &kvpb.Topology{
 			Epoch:    1,
 			Level:    expiryLevel,

@@ -149,3 +149,15 @@ func TestAStreamThatOwesOnlyAPongIsGivenUp(t *testing.T) {
 		expectEqual(t, f.client.ring.Load().nodes[0].down.Load(), true)
 	})
 }
+
+func TestAnswersThatMayHaveLainInTheSocketProveNothing(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(slowestProof + time.Second)
+		f.get()
+		f.pass(slowestProof + time.Second)
+		pulse := f.client.ring.Load().nodes[0].pulse.Load()
+		expectEqual(t, pulse.demandProof(proofLifetime, f.client.moment()), false)
+		f.pass(0)
+		expectEqual(t, pulse.demandProof(proofLifetime, f.client.moment()), true)
+	})
+}

@@ -65,6 +65,8 @@ type pipeline struct {
 	// invoked holds the attempts that have a unary call.
 	invoked     map[uint64]*attempt
 	lastMessage time.Time
+	// askedAt is the time of the last ping, or else of the opening of the stream.
+	askedAt moment
 	// timeMillis and leadMillis are those of the message that came at toldAt.
 	timeMillis, leadMillis int64
 	toldAt                 time.Time
@@ -91,6 +93,7 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 	streamCtx, cancel := context.WithCancelCause(ctx)
 	timer := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("the node has not greeted within %v", timeout)) })
 	defer timer.Stop()
+	openedAt := n.client.moment()
 	var first kvpb.PipelineResponse
 	stream, err := channel.NewStream(streamCtx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, pipelineMethod)
 	if err == nil {
@@ -108,6 +111,7 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 		ctx:        ctx,
 		cancel:     cancel,
 		pulse:      pulse,
+		askedAt:    openedAt,
 		boot:       bootID(first.GetGreeting().GetBoot()),
 		clusterID:  first.GetGreeting().GetClusterId(),
 		unanswered: map[uint64]*attempt{},
@@ -200,6 +204,7 @@ func (p *pipeline) flush() {
 // ping sends an empty message, which the node answers at once.
 func (p *pipeline) ping() {
 	p.mu.Lock()
+	p.askedAt = p.node.client.moment()
 	p.startWatchdog()
 	p.mu.Unlock()
 	// An error ends the stream, and the receiving goroutine learns its cause.
@@ -266,8 +271,8 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 	defer p.mu.Unlock()
 	p.lastMessage = time.Now()
 	p.timeMillis, p.leadMillis, p.toldAt = message.GetTimeMillis(), message.GetLeadMillis(), p.lastMessage
-	if len(message.GetOutcomes()) > 0 || message.GetPong() || message.GetGreeting() != nil {
-		p.pulse.prove(client.momentOf(p.lastMessage))
+	if now := client.momentOf(p.lastMessage); p.isProof(message, now) {
+		p.pulse.prove(now)
 	}
 	for _, answer := range message.GetOutcomes() {
 		a, ok := p.unanswered[answer.GetId()]
@@ -291,6 +296,16 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 		}
 	}
 	p.pulse.hear(message.GetPong(), p.outstanding() > 0, p.lastMessage.Sub(client.created))
+}
+
+// isProof reports whether a message shows that the stream works now. The caller holds the lock.
+func (p *pipeline) isProof(message *kvpb.PipelineResponse, now moment) bool {
+	for _, answer := range message.GetOutcomes() {
+		if a := p.unanswered[answer.GetId()]; a != nil && !a.isAbandoned() {
+			return true
+		}
+	}
+	return (message.GetPong() || message.GetGreeting() != nil) && now.since(p.askedAt) <= slowestProof
 }
 
 // retire lets the node end the stream once it has answered all that was sent.

@@ -19,6 +19,8 @@ const (
 	doubtLimit = 200 * time.Millisecond
 	// proofLifetime is how long an answer shows that the stream works.
 	proofLifetime = time.Second
+	// A greeting or pong that has taken longer than slowestProof proves nothing.
+	slowestProof = 3 * time.Second
 
 	never = time.Duration(math.MaxInt64)
 )
@@ -51,7 +53,7 @@ type pulse struct {
 	lastLag time.Duration
 	// quietSince is the time since which the node owes an answer or a pong and has sent nothing, or else never.
 	quietSince time.Duration
-	// provenAt is the time of the last greeting, pong or outcome. Other messages prove nothing, since they
+	// provenAt is the time of the last timely greeting or pong, or outcome of a waiting call. Other messages
 	// may have lain in the socket while this process was frozen.
 	provenAt moment
 }

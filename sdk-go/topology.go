@@ -45,6 +45,19 @@ func (c *Client) awaitSeparator(ctx context.Context, outdated *ring, partitionKe
 // fetchRing replaces the outdated ring, unless another goroutine has already done so. If outdated is
 // nil, it fetches the ring in any case.
 func (c *Client) fetchRing(ctx context.Context, outdated *ring, from *node) error {
+	return c.fetchRingOn(ctx, retryTerms{}, outdated, from)
+}
+
+// learnBucket asks a node that has served the bucket how it lists that. If this fails, an earlier listing will do.
+func (c *Client) learnBucket(ctx context.Context, name string, from *node) (*kvpb.Topology_Bucket, error) {
+	err := c.fetchRingOn(ctx, retryTerms{persistent: c.ring.Load().buckets[name] == nil}, nil, from)
+	if listing := c.ring.Load().buckets[name]; listing != nil {
+		return listing, nil
+	}
+	return nil, err
+}
+
+func (c *Client) fetchRingOn(ctx context.Context, terms retryTerms, outdated *ring, from *node) error {
 	ctx, leave, err := c.enterLane(ctx, topologyLane)
 	if err != nil {
 		return err
@@ -55,7 +68,7 @@ func (c *Client) fetchRing(ctx context.Context, outdated *ring, from *node) erro
 		return nil
 	}
 
-	fetch := call{client: c, request: &kvpb.GetTopologyRequest{}, node: from}
+	fetch := call{client: c, request: &kvpb.GetTopologyRequest{}, terms: terms, node: from}
 	response, err := run[*kvpb.GetTopologyResponse](ctx, &fetch)
 	if err != nil {
 		return err

@@ -175,9 +175,7 @@ func fetchWatched[R watchedResponse, T any](ctx context.Context, w *watcher[T], 
 	fetch := call{client: client, bucket: name, request: request, terms: retryTerms{persistent: true}}
 	response, err := run[R](ctx, &fetch)
 	if err == nil && w.listing == nil && len(response.GetEntries()) > 0 {
-		if err = client.fetchRing(ctx, nil, fetch.node); err == nil {
-			w.listing = client.ring.Load().buckets[name]
-		}
+		w.listing, err = client.learnBucket(ctx, name, fetch.node)
 	}
 	return response, err
 }

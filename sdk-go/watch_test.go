@@ -1,6 +1,11 @@
 package quorate
 
-import "testing"
+import (
+	"sync/atomic"
+	"testing"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
 
 func TestAWatchWithAWrongCursorOrPartEndsWithOneError(t *testing.T) {
 	wrong := []WatchOptions{{Part: 4, Parts: 4}, {Part: -1, Parts: 4}, {Part: 1}}
@@ -15,5 +20,22 @@ func TestAWatchWithAWrongCursorOrPartEndsWithOneError(t *testing.T) {
 		if len(failures) != 1 || !refused(failures[0], ReasonRequestInvalid) {
 			t.Errorf("%+v gave %v", options, failures)
 		}
+	}
+}
+
+func TestAWatchOutlastsARefusedTopology(t *testing.T) {
+	var refuses atomic.Bool
+	bucket := fakeNode{
+		describe:        withSeparator,
+		refusesTopology: refuses.Load,
+		changes: func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error) {
+			refuses.Store(true)
+			return &kvpb.ChangesResponse{Entries: []*kvpb.ScanResponse_Entry{{Key: []byte("a/b")}}}, nil
+		},
+	}.start(t, Config{})
+	for page, err := range bucket.Watch(t.Context(), WatchOptions{}) {
+		noError(t, err)
+		expectEqual(t, page.Entries[0].PartitionKey, "a")
+		break
 	}
 }

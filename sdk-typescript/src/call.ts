@@ -77,6 +77,7 @@ export class Call<R extends Request> {
   private readonly open: NodeAttempt[] = [];
   private failures = 0;
   private lastFailure: QuorateError | undefined;
+  private failedAfterSending = false;
   private redirected = false;
   private hedged = false;
   /** Whether the call has had its retry or hedge without budget. */
@@ -105,9 +106,9 @@ export class Call<R extends Request> {
     this.route = new Route(scope);
   }
 
-  /** Whether the write has certainly not been applied so far, and no node is working on it. */
-  get unapplied(): boolean {
-    return this.uncertainAttempts === 0 && this.open.every(({ boot }) => boot === undefined);
+  /** Whether no attempt has left the client so far. */
+  get unsent(): boolean {
+    return !this.failedAfterSending && this.open.every(({ boot }) => boot === undefined);
   }
 
   async run(first?: Node): Promise<ResponseTo<R>> {
@@ -370,6 +371,7 @@ export class Call<R extends Request> {
 
   private recordFailure({ node, boot }: NodeAttempt, error: QuorateError): Failure {
     const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
+    this.failedAfterSending ||= failure.sent;
     this.concluded ||= !error.retryable;
     const unapplied = this.isUnappliedRepetition(error);
     if (!unapplied || this.lastFailure?.reason !== 'PRECONDITION_FAILED') this.lastFailure = error;

@@ -16,7 +16,7 @@ export interface Member<P, R> {
 /** How far the call of a shared request has come. */
 export interface Progress {
   readonly attempts: number;
-  readonly unapplied: boolean;
+  readonly unsent: boolean;
 }
 
 /** A shared request that is under way. */
@@ -114,7 +114,7 @@ export class Group<P, R> {
     try {
       const { call, results } = this.combination.send(sharedScope, partsOf(seats));
       const leave = () => {
-        if (--waiting === 0 || call.unapplied) ending.abort();
+        if (--waiting === 0 || call.unsent) ending.abort();
       };
       for (const seat of seats) seat.shared = { call, leave };
       (await results).forEach((result, place) => dismiss(seats[place]!, { result }));
@@ -149,7 +149,7 @@ function dismiss<P, R>(seat: Seat<P, R>, verdict: Verdict<R>): void {
 /** Takes out a write whose deadline or signal has come. A request that was sent for it may still be applied. */
 function giveUp<P, R>(seat: Seat<P, R>, error: QuorateError): QuorateError {
   seat.vacant = true;
-  if (seat.shared && !seat.shared.call.unapplied) {
+  if (seat.shared && !seat.shared.call.unsent) {
     error.outcomeUnknown = true;
     error.message += '; the write may have been applied';
   }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { RetryBudget } from './budget.js';
-import { Call, type CallHost } from './call.js';
+import { Call, type CallHost, type RetryRules } from './call.js';
 import { ContextCache } from './contexts.js';
 import type { Counters } from './counters.js';
 import { QuorateError } from './errors.js';
@@ -111,8 +111,18 @@ export class Session implements CallHost, NodeHost {
     this.fetchRing(this.deadlineAfter(), undefined, source).then(rest, rest);
   }
 
-  async fetchRing(deadline: number, signal: AbortSignal | undefined, source?: Node): Promise<void> {
-    const call = new Call(this, topologyScope(deadline, signal), { kind: 'topology', message: { knownEpoch: 0n } });
+  /** Asks a node that has served the bucket how it lists that. If this fails, an earlier listing will do. */
+  async learnBucket({ bucket, options: { timeout, signal } }: Scope, source: Node | undefined): Promise<void> {
+    try {
+      await this.fetchRing(this.deadlineAfter(timeout), signal, source, { persistent: !this.ring.bucket(bucket) });
+    } catch (error) {
+      if (!this.ring.bucket(bucket)) throw error;
+    }
+  }
+
+  async fetchRing(deadline: number, signal: AbortSignal | undefined, source?: Node, rules?: RetryRules): Promise<void> {
+    const scope = topologyScope(deadline, signal);
+    const call = new Call(this, scope, { kind: 'topology', message: { knownEpoch: 0n } }, rules);
     const { topology } = await call.run(source);
     if (topology && topology.epoch >= this.ring.epoch) this.ring = this.ringOf(topology, this.ring.nodes);
   }

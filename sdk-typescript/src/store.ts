@@ -145,8 +145,8 @@ export class Store implements SharedWriter {
     return { call, result: call.run().then((response) => this.remember(scope, response)) };
   }
 
-  /** With `fetchRing`, the session's ring is afterwards at least as new as that of the node which sent the page. */
-  async scanPage(scope: Scope, pageToken: Uint8Array, { fetchRing }: { fetchRing: boolean }): Promise<ScanResponse> {
+  /** With `newRing`, it also fetches the ring from the node which sent the page. */
+  async scanPage(scope: Scope, pageToken: Uint8Array, newRing?: 'required' | 'wanted'): Promise<ScanResponse> {
     const { keysOnly = false, pageSize = 0, signal }: ScanOptions = scope.options;
     const message = {
       bucket: scope.bucket,
@@ -163,7 +163,8 @@ export class Store implements SharedWriter {
     };
     const call = new Call(this.session, scope, { kind: 'scan', message });
     const page = await call.run();
-    if (fetchRing) await this.session.fetchRing(scope.deadline, signal, call.answeredBy);
+    if (newRing === 'wanted') await this.session.learnBucket(scope, call.answeredBy);
+    if (newRing === 'required') await this.session.fetchRing(scope.deadline, signal, call.answeredBy);
     return page;
   }
 

@@ -187,3 +187,16 @@ void test('a shared add has a bounded number of items and bytes', async (context
     );
   }
 });
+
+void test('an add that leaves does not cut short the backoff of the others', async (context) => {
+  const { a, session, bucket, pass, received } = await cluster(context);
+  a.plan = ['', 'OVERLOADED'];
+  a.retryAfterMillis = HOUR / 2;
+  const controller = new AbortController();
+  const signals = [undefined, undefined, controller.signal];
+  void outcomesOf(signals.map((signal) => bucket('carts').add('key', ['item'], { signal })));
+  await until(() => session.pausedCalls.size === 1);
+  controller.abort();
+  await pass(5);
+  assert.deepEqual(received(), [2, 0, 0]);
+});

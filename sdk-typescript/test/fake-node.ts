@@ -59,6 +59,7 @@ export class FakeNode extends EventEmitter {
   reports: object[] = [];
   scans = 0;
   withholdsPages = false;
+  refusesTopology = false;
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
   /** Queries get these pages in turn, and then the status of an unknown method. */
@@ -100,7 +101,8 @@ export class FakeNode extends EventEmitter {
     const server = new grpc.Server();
     context.after(() => server.forceShutdown());
     server.addService(stubs['quorate.kv.v1.TopologyService'] as grpc.ServiceDefinition, {
-      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { topology: this.topology }),
+      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) =>
+        answer(this.refusesTopology ? { code: grpc.status.UNAVAILABLE } : null, { topology: this.topology }),
     });
     server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
       pipeline: (stream: Stream) => this.serve(stream),

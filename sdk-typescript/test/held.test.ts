@@ -113,3 +113,13 @@ void test('held writes are bounded', async (context) => {
   await pass(0);
   assert.deepEqual([session.counters.writesHeld, session.counters.queueFull], [MAX_QUEUED, 1]);
 });
+
+void test('answers that may have lain in the socket prove nothing', async (context) => {
+  const { a, bucket, pass, first } = await cluster(context);
+  a.freeze();
+  await Promise.all([bucket('default').get('key'), pass(3100)]);
+  a.thaw();
+  await pass(0);
+  const stream = first['active']!;
+  assert.deepEqual([stream.idle, stream.proofAgeMillis], [true, 3300]);
+});

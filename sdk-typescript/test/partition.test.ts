@@ -146,5 +146,8 @@ for (const call of ['scan', 'watch']) {
     const entries = await list();
     assert.deepEqual(entries.flatMap(partsOf), ['a/b%2F', 2n ** 63n - 1n, '100%', 'x/y', '', '', undefined, undefined]);
     assert.match(JSON.stringify(entries[0]), /"context":.*"partitionKey":"a\/b%2F","sortKey":"9223372036854775807"/);
+
+    node.refusesTopology = true;
+    assert.deepEqual((await list()).map(partsOf), entries.map(partsOf));
   });
 }

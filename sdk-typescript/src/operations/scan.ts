@@ -63,7 +63,8 @@ export class Scan<T> {
   private async readPage(token: Uint8Array): Promise<void> {
     const deadline = this.store.session.deadlineAfter(this.scope.options.timeout);
     const fetchRing = !this.bucket;
-    const page = await this.store.scanPage({ ...this.scope, deadline }, token, { fetchRing });
+    const need = this.usesPositions ? 'required' : 'wanted';
+    const page = await this.store.scanPage({ ...this.scope, deadline }, token, fetchRing ? need : undefined);
     // A concurrent loop over the same cursor may have taken this page meanwhile.
     if (token !== this.nextPageToken) return;
     const { ring } = this.store.session;

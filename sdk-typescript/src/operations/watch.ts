@@ -107,7 +107,7 @@ class Feed<T> {
     const call = new Call(session, scope, request, { persistent: true });
     const page = await call.run();
     if (!this.bucket && page.entries.length > 0) {
-      await session.fetchRing(scope.deadline, scope.options.signal, call.answeredBy);
+      await session.learnBucket(scope, call.answeredBy);
       this.bucket = session.ring.bucket(scope.bucket);
     }
     return page;

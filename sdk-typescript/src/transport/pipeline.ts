@@ -28,6 +28,8 @@ const QUERY = '/quorate.kv.v1.KvService/Query';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
+/** A greeting or pong that has taken longer proves nothing. */
+const SLOWEST_PROOF_MILLIS = 3000;
 /** A node may need a millisecond for each unanswered operation of a stream, up to this time. */
 const LONGEST_BACKLOG_MILLIS = 4000;
 
@@ -63,6 +65,8 @@ export class Pipeline {
   private timeMillis = 0;
   private leadMillis = 0;
   private toldAt = 0;
+  /** The time of the last ping, or else of the opening of the stream. */
+  private askedAt: Moment;
   private provenAt: Moment | undefined;
   private closed = false;
 
@@ -73,6 +77,7 @@ export class Pipeline {
     private readonly metadata: grpc.Metadata,
     private readonly greetingTimeoutSeconds = MAX_SILENT_SECONDS,
   ) {
+    this.askedAt = ticker.now();
     // Without this header, a limping node would refuse calls in order to send the client away.
     const headers = metadata.clone();
     headers.set('quorate-routing', 'share');
@@ -97,8 +102,8 @@ export class Pipeline {
   }
 
   /**
-   * The time since the last greeting, pong or outcome. Other messages do not prove that the stream works, since they may
-   * have lain in the socket while this process was frozen.
+   * The time since the last timely greeting or pong, or outcome of a waiting call. Other messages do not prove that the
+   * stream works, since they may have lain in the socket while this process was frozen.
    */
   get proofAgeMillis(): number {
     return this.provenAt?.ageMillis ?? Infinity;
@@ -138,6 +143,7 @@ export class Pipeline {
 
   /** Sends a message without operations, which the node answers at once. */
   ping(): void {
+    this.askedAt = this.ticker.now();
     this.lag.pinged();
     this.expectMessage();
     this.stream.write({ operations: [] });
@@ -198,7 +204,9 @@ export class Pipeline {
     this.timeMillis = Number(timeMillis);
     this.leadMillis = Number(leadMillis);
     this.toldAt = performance.now();
-    if (greeting || pong || outcomes.length > 0) this.provenAt = this.ticker.now();
+    const timely = (greeting || pong) && this.askedAt.ageMillis <= SLOWEST_PROOF_MILLIS;
+    const awaited = outcomes.some(({ id }) => this.inFlight.get(Number(id))?.ended === false);
+    if (timely || awaited) this.provenAt = this.ticker.now();
     if (pong) this.lag.ponged();
     if (greeting && !this.greeting) {
       this.greeting = greeting;
