@@ -45,6 +45,8 @@ type connection struct {
 	token string
 	// held lists up to maxQueued writes that wait for a pong, oldest first.
 	held []*attempt
+	// pingedFor lists those of them that were held when the last ping left.
+	pingedFor []*attempt
 
 	refusedToken   string
 	presentAgainAt time.Time
@@ -87,9 +89,9 @@ func (c *connection) serve() error {
 			c.presentNewToken()
 			c.admit(a)
 		case <-c.awaitedPong():
-			c.releaseHeld()
+			c.takePong()
 		case <-c.pipeline.pulse.pingDue:
-			c.pipeline.ping()
+			c.ping()
 		case <-c.replaced:
 		case <-c.pipeline.ended:
 			c.requeueHeld()
@@ -128,7 +130,7 @@ func (c *connection) holdQueue() {
 		select {
 		case <-sought:
 		case <-c.pipeline.pulse.pingDue:
-			c.pipeline.ping()
+			c.ping()
 		case <-time.After(pingAfter):
 			// The node may have recovered.
 		case <-c.pipeline.ended:

@@ -46,11 +46,29 @@ func (c *connection) awaitedPong() <-chan struct{} {
 	return c.pipeline.pulse.ponged
 }
 
+func (c *connection) ping() {
+	select {
+	case <-c.pipeline.pulse.ponged:
+		// That was the answer to an earlier ping.
+	default:
+	}
+	c.pingedFor = slices.Clone(c.held)
+	c.pipeline.ping()
+}
+
+// takePong accepts a slow pong too if a write has waited all that time. Otherwise a slow node would get none.
+func (c *connection) takePong() {
+	if slices.ContainsFunc(c.pingedFor, (*attempt).isUnsent) {
+		c.pipeline.pulse.prove(c.node.client.moment())
+	}
+	c.releaseHeld()
+}
+
 // releaseHeld checks the stream for each write, since sending may block.
 func (c *connection) releaseHeld() {
 	for len(c.held) > 0 && c.isProven() {
 		c.pipeline.add(c.held[0])
-		c.held[0] = nil
+		c.held[0], c.pingedFor = nil, nil
 		c.held = c.held[1:]
 	}
 }

@@ -161,3 +161,15 @@ func TestAnswersThatMayHaveLainInTheSocketProveNothing(t *testing.T) {
 		expectEqual(t, pulse.demandProof(proofLifetime, f.client.moment()), true)
 	})
 }
+
+func TestASlowPongReleasesTheWriteThatHasWaitedForIt(t *testing.T) {
+	withOneNode(t, func(t *testing.T, f *fakeCluster) {
+		f.client.config.Timeout = time.Minute
+		f.pass(proofLifetime)
+		// The node refuses new connections, whose greeting would release the write too.
+		f.nodes[0].set(func(b *behaviour) { b.dead, b.distance = true, slowestProof+time.Second })
+		began := time.Now()
+		noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
+		expectEqual(t, time.Since(began), 2*(slowestProof+time.Second))
+	})
+}

@@ -19,7 +19,7 @@ const (
 	doubtLimit = 200 * time.Millisecond
 	// proofLifetime is how long an answer shows that the stream works.
 	proofLifetime = time.Second
-	// A greeting or pong that has taken longer than slowestProof proves nothing.
+	// A greeting or pong that has taken longer than slowestProof proves nothing, unless a held write has waited for it.
 	slowestProof = 3 * time.Second
 
 	never = time.Duration(math.MaxInt64)

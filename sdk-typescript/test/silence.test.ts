@@ -162,3 +162,17 @@ void test('the pause between new connections doubles up to 30 s, until the node 
   }
   assert.deepEqual(dialedIn, [1, 2, 4, 8, 16, 32, 62, 92, 101, 102, 104]);
 });
+
+void test('a slow pong releases the write that has waited for it', async (context) => {
+  const { owners, session, bucket, pass } = await behindGateways(context, 'one node');
+  const [a] = owners;
+  const stream = session.ring.nodes[0]!['active']!;
+  a.ignored = '';
+  a.freeze();
+  const put = bucket('default').put('key', 'value');
+  await until(() => stream.lag.pinging);
+  await pass(3200);
+  a.thaw();
+  await put;
+  assert.equal(a.pings, 2);
+});

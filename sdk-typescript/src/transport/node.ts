@@ -251,7 +251,7 @@ export class Node implements PipelineOwner, Ticking {
   private demandProof(withinMillis: number): boolean {
     const { active } = this;
     if (!active?.lag.answersPings || active.proofAgeMillis <= withinMillis) return true;
-    if (!active.lag.pinging) active.ping();
+    if (!active.lag.pinging) active.ping(this.waiting);
     this.host.ticker.add(this);
     return false;
   }

@@ -28,7 +28,7 @@ const QUERY = '/quorate.kv.v1.KvService/Query';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
-/** A greeting or pong that has taken longer proves nothing. */
+/** A greeting or pong that has taken longer proves nothing, unless a call has waited all that time. */
 const SLOWEST_PROOF_MILLIS = 3000;
 /** A node may need a millisecond for each unanswered operation of a stream, up to this time. */
 const LONGEST_BACKLOG_MILLIS = 4000;
@@ -67,6 +67,7 @@ export class Pipeline {
   private toldAt = 0;
   /** The time of the last ping, or else of the opening of the stream. */
   private askedAt: Moment;
+  private pingedFor: readonly Attempt[] = [];
   private provenAt: Moment | undefined;
   private closed = false;
 
@@ -142,7 +143,8 @@ export class Pipeline {
   }
 
   /** Sends a message without operations, which the node answers at once. */
-  ping(): void {
+  ping(waiting: Iterable<Attempt> = []): void {
+    this.pingedFor = [...waiting];
     this.askedAt = this.ticker.now();
     this.lag.pinged();
     this.expectMessage();
@@ -206,7 +208,9 @@ export class Pipeline {
     this.toldAt = performance.now();
     const timely = (greeting || pong) && this.askedAt.ageMillis <= SLOWEST_PROOF_MILLIS;
     const awaited = outcomes.some(({ id }) => this.inFlight.get(Number(id))?.ended === false);
-    if (timely || awaited) this.provenAt = this.ticker.now();
+    const waitedFor = pong && this.pingedFor.some(({ ended }) => !ended);
+    if (pong) this.pingedFor = [];
+    if (timely || awaited || waitedFor) this.provenAt = this.ticker.now();
     if (pong) this.lag.ponged();
     if (greeting && !this.greeting) {
       this.greeting = greeting;
