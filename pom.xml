@@ -121,6 +121,8 @@
     <seeds.factor>0.1</seeds.factor>
     <!-- How many classes of integration tests run at a time. -->
     <it.forks>1</it.forks>
+    <!-- Whether integration tests bound their failed calls. The quick build must pass on any machine, and -Dbudgets=false is for a busy one. -->
+    <budgets>false</budgets>
     <!-- When the artifacts go into the repository of OwnProjectIT. Maven refuses that step when it is offline, so the quick build has none. -->
     <own-project.phase>none</own-project.phase>
     <former-totals.phase>initialize</former-totals.phase>
@@ -483,6 +485,7 @@
         <it.tags>${all.tags}</it.tags>
         <seeds.factor>1</seeds.factor>
         <it.forks>2</it.forks>
+        <budgets>true</budgets>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
       <build>
@@ -581,6 +584,7 @@
         <test.nodejs.tuning></test.nodejs.tuning>
         <test.quick.start></test.quick.start>
         <it.tags>${all.tags}</it.tags>
+        <budgets>true</budgets>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
     </profile>
@@ -591,6 +595,7 @@
         <test.tags>${all.tags}</test.tags>
         <it.tags>${all.tags}</it.tags>
         <seeds.factor>10</seeds.factor>
+        <budgets>true</budgets>
         <test.timeout>2 h</test.timeout>
         <test.tuning></test.tuning>
         <test.node.tuning></test.node.tuning>
@@ -606,7 +611,7 @@
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
           -Dchanges.full=true -Dgrowth.full=true -Dredis.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
           -Dbulk.full=true -Dbucket.neighbours=10000000 -Dconversion.seeds=5 -Dquery.tombstones=1000000
-          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3
+          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dbudgets.full=true
         </test.sizes>
       </properties>
     </profile>

@@ -57,7 +57,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <!-- The same on every machine. The long classes of upgrade, sdk and redis come early, so that none runs alone at the end. -->
+          <!-- The same on every machine. The long classes of sdk and redis come early, so that none runs alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <KVNODE_OPTS>${test.node.tuning}</KVNODE_OPTS>
@@ -71,6 +71,7 @@
             <slf4j.provider>ch.qos.logback.classic.spi.LogbackServiceProvider</slf4j.provider>
             <slf4j.internal.verbosity>WARN</slf4j.internal.verbosity>
             <repository>${maven.multiModuleProjectDirectory}</repository>
+            <budgets>${budgets}</budgets>
             <test.quick.start>${test.quick.start}</test.quick.start>
             <grpc.oldest>${grpc.oldest}</grpc.oldest>
             <protobuf.oldest>${protobuf.oldest}</protobuf.oldest>
@@ -93,6 +94,30 @@
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration><excludedGroups>alone</excludedGroups></configuration>
+              </execution>
+              <!-- These classes come last, when the others have built the SDKs and the former releases side by side. -->
+              <execution>
+                <id>alone</id>
+                <goals><goal>integration-test</goal><goal>verify</goal></goals>
+                <configuration>
+                  <groups>alone &amp; (${it.tags})</groups>
+                  <forkCount>1</forkCount>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>soak</id>

@@ -3,12 +3,13 @@ package dev.quorate.integration.api;
 import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
@@ -69,6 +70,7 @@ final class BucketTypesIT {
 
     @Test
     void eachRaceForANameHasOneWinnerAndSevenRefusals() {
+        Budget budget = new Budget("races for a name");
         int decided = 0;
         for (int race = 0; decided < RACES; race++) {
             String key = "name-" + race;
@@ -85,8 +87,14 @@ final class BucketTypesIT {
             assertThat(Collections.frequency(outcomes, "won"))
                     .as("%s: %s", key, outcomes)
                     .isBetween(open ? 0 : 1, 1);
-            decided += open ? 0 : 1;
+            if (open) {
+                budget.chargeAndBackOff("the racers", outcomes);
+                budget.check();
+            } else {
+                decided++;
+            }
         }
+        budget.judge();
     }
 
     private static String outcomeOf(@Nullable Throwable failure) {
@@ -100,6 +108,7 @@ final class BucketTypesIT {
     @Test
     void concurrentIncrementsGetEachNumberOnce() {
         List<Long> numbers = new ArrayList<>();
+        Budget budget = new Budget("concurrent increments");
         long begun = 0;
         while (numbers.size() < 30 * 64) {
             List<CompletableFuture<Long>> calls = IntStream.range(0, 64)
@@ -108,8 +117,14 @@ final class BucketTypesIT {
                             .incrementAsync("id", 1))
                     .toList();
             begun += calls.size();
-            calls.forEach(call -> Starvation.answerOf(call).ifPresent(numbers::add));
+            for (int user = 0; user < calls.size(); user++) {
+                String name = "user " + user;
+                Starvation.answerOf(calls.get(user))
+                        .ifPresentOrElse(numbers::add, () -> budget.charge(name, "an increment"));
+            }
+            budget.check();
         }
+        budget.judge();
 
         assertThat(new HashSet<>(numbers)).as("distinct numbers").hasSameSizeAs(numbers);
         assertThat(Collections.min(numbers)).isPositive();
@@ -146,14 +161,13 @@ final class BucketTypesIT {
 
     /** Increments until one is answered. The number may also count those whose outcome a starved node has left unknown. */
     private static long count(Bucket<String> bucket, String key, AtomicLong begun) {
-        Optional<Long> answer = await("an increment is answered")
-                .pollInSameThread()
-                .until(
-                        () -> {
-                            begun.incrementAndGet();
-                            return Starvation.answerOf(bucket.incrementAsync(key, 1));
-                        },
-                        Optional::isPresent);
+        Optional<Long> answer = Repetitions.until(
+                "an increment",
+                () -> {
+                    begun.incrementAndGet();
+                    return Starvation.answerOf(bucket.incrementAsync(key, 1));
+                },
+                Optional::isPresent);
         return answer.orElseThrow();
     }
 

@@ -3,6 +3,8 @@ package dev.quorate.integration.api;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -79,7 +81,7 @@ final class QueriedGroups implements AutoCloseable {
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
     private final AtomicInteger deletesAllowed = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
-    private final AtomicInteger failedPages = new AtomicInteger();
+    private final Budget budget = new Budget("QueryIT");
     private final AtomicInteger writes = new AtomicInteger();
     private volatile boolean awaited;
     private volatile boolean stopped;
@@ -133,14 +135,13 @@ final class QueriedGroups implements AutoCloseable {
         for (int first = 0; first < keys.size(); first += Trial.IN_FLIGHT) {
             Set<String> left = ConcurrentHashMap.newKeySet();
             left.addAll(keys.subList(first, Math.min(keys.size(), first + Trial.IN_FLIGHT)));
-            // A refusal may come at once, so a number of attempts could be used up within one stall.
-            await("the writes of " + left)
-                    .pollInSameThread()
-                    .ignoreException(CompletionException.class)
-                    .untilAsserted(() -> CompletableFuture.allOf(List.copyOf(left).stream()
+            Repetitions.despite(
+                    "a batch of writes",
+                    () -> CompletableFuture.allOf(List.copyOf(left).stream()
                                     .map(key -> write.apply(key).thenRun(() -> left.remove(key)))
                                     .toArray(CompletableFuture<?>[]::new))
-                            .join());
+                            .join(),
+                    CompletionException.class::isInstance);
         }
     }
 
@@ -179,6 +180,7 @@ final class QueriedGroups implements AutoCloseable {
             writes.incrementAndGet();
         } catch (QuorateException unknownOutcome) {
             // The key has only entered the set of those that were begun, so queries may show it or not.
+            budget.chargeAndBackOff(Thread.currentThread().getName(), unknownOutcome);
         }
     }
 
@@ -226,7 +228,7 @@ final class QueriedGroups implements AutoCloseable {
             }
             return true;
         } catch (QuorateException failed) {
-            failedPages.incrementAndGet();
+            budget.chargeAndBackOff(Thread.currentThread().getName(), failed);
             return false;
         }
     }
@@ -249,11 +251,15 @@ final class QueriedGroups implements AutoCloseable {
         awaited = true;
         await(phase)
                 .until(() -> queries.get() >= enough && deletesAllowed.get() == 0
+                        || budget.isExceeded()
                         || running.stream().anyMatch(Future::isDone));
         awaited = false;
-        System.out.printf(
-                "QueryIT: %s; %d queries, %d failed pages and %d writes so far%n",
-                phase, queries.get(), failedPages.get(), writes.get());
+        System.out.printf("QueryIT: %s; %d queries and %d writes so far%n", phase, queries.get(), writes.get());
+        budget.phase("after " + phase);
+    }
+
+    Budget budget() {
+        return budget;
     }
 
     /** Ends the clients, and returns what was wrong with their queries. */

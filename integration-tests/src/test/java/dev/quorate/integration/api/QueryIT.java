@@ -100,6 +100,7 @@ final class QueryIT {
             groups.goOn("all nodes run");
 
             ClusterNode killed = cluster.node(2);
+            groups.budget().strike();
             killed.kill();
             groups.goOn("n2 is killed");
 

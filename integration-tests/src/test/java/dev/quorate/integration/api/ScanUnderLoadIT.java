@@ -8,6 +8,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.ProductionNodes;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
@@ -88,6 +89,7 @@ final class ScanUnderLoadIT {
             double maximum = maximumRate(bucket, keys);
             System.out.printf("%s: the maximum is %,.0f operations a second%n", TEST, maximum);
 
+            long failedAtMaximum = failures();
             Semaphore room = new Semaphore(MOST_IN_FLIGHT);
             long beganNanos = System.nanoTime();
             var load = timer.scheduleAtFixedRate(
@@ -104,6 +106,7 @@ final class ScanUnderLoadIT {
             assertThat(unexplained)
                     .as("a failure that a busy machine does not explain")
                     .isNull();
+            Budget.judgeShare(TEST, failures() - failedAtMaximum, sent);
             System.out.printf(
                     "%s: medians: %.1f s, p99 times %.2f; without rests %.1f s%n",
                     TEST, median(rounds, Round::scanSeconds), median(rounds, Round::p99Ratio), uninterruptedSeconds);
@@ -186,6 +189,10 @@ final class ScanUnderLoadIT {
             }
             room.release();
         });
+    }
+
+    private long failures() {
+        return failuresByMessage.values().stream().reduce(0L, Long::sum);
     }
 
     private static String withoutNumbers(Throwable failure) {

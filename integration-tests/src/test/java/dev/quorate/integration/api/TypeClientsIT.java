@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
@@ -178,6 +179,7 @@ final class TypeClientsIT {
                     .toList();
             int begun = 0;
             int answered = 0;
+            Repetitions repetitions = new Repetitions("a round of updates");
             while (answered < 60) {
                 List<CompletableFuture<Versioned<String>>> updates = IntStream.range(0, 60 - answered)
                         .mapToObj(each ->
@@ -190,6 +192,9 @@ final class TypeClientsIT {
                         .flatMap(Optional::stream)
                         .toList()
                         .size();
+                if (answered < 60) {
+                    repetitions.after(answered + " answers of 60");
+                }
             }
             assertThat(buckets.get(0).get("tally").value()).hasSizeBetween(answered, begun);
         } finally {

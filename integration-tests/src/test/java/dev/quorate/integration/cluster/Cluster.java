@@ -127,7 +127,14 @@ public final class Cluster implements AutoCloseable {
 
     /** Stops a node in good order, starts it with that release, and waits until all nodes reach each other. */
     public void restartWith(ClusterNode node, String release) throws IOException, InterruptedException {
+        restartWith(node, release, () -> {});
+    }
+
+    /** @param whileDown demands progress of the clients, for a cluster under load */
+    public void restartWith(ClusterNode node, String release, Runnable whileDown)
+            throws IOException, InterruptedException {
         assertThat(node.stop()).as("exit code of %s", node.id()).isZero();
+        whileDown.run();
         node.install(release);
         node.start();
         awaitReady();

@@ -2,6 +2,7 @@ package dev.quorate.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -54,6 +55,7 @@ public final class Filling {
             }
             room.acquireUninterruptibly(MOST_IN_FLIGHT);
             assertThat(failures.values()).as("failures of writes").allMatch(Starvation::explains);
+            Budget.judgeShare(test + ", the filling", failures.size(), keys.size());
             failures.keySet().forEach(key -> Starvation.outlast(() -> bucket.put(key, value, PATIENT)));
         }
         System.out.printf(

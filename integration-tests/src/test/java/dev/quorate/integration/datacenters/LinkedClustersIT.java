@@ -10,6 +10,7 @@ import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
@@ -108,7 +109,7 @@ final class LinkedClustersIT {
                     Latencies.of(lags).p99Micros() / 1e3,
                     lags.getTotalCount(),
                     east.linkStatus());
-            assertThat(periods).flatMap(SteadyWrites.Period::failures).allMatch(Starvation::explains);
+            periods.forEach(period -> period.judge("writes of a linked cluster"));
             List<String> keys = stopBoth(inEast, inWest);
             sites.awaitUp(PATIENCE);
             assertThat(east.differingFrom(west, keys)).isEmpty();
@@ -193,11 +194,14 @@ final class LinkedClustersIT {
             assertUnaffected(east, before.get(0), during.get(0));
             assertUnaffected(west, before.get(1), during.get(1));
             // A busy machine leaves earlier keys waiting, fails writes that are stored, and answers records too late.
+            long unanswered = total("link_refused_total") - unansweredAtHeal;
             long excused = waitingAtCut
                     + during.stream()
                             .mapToInt(period -> period.failures().size())
                             .sum()
-                    + (total("link_refused_total") - unansweredAtHeal);
+                    + unanswered;
+            // One stall can leave each record unanswered once. More would be a storm of resends.
+            Budget.judgeCount("records without an answer after the cut", unanswered, waitingAtCut + (long) changed);
             // Of a short cut, much passes before the nodes notice it and stop sending.
             assertThat((sent - (FULL ? sentAtCut : sentAtHeal) - excused) / changed)
                     .isLessThanOrEqualTo(1.2);
@@ -215,7 +219,8 @@ final class LinkedClustersIT {
                 cut,
                 during.writes(),
                 during.failures().size());
-        assertThat(during.failures()).allMatch(Starvation::explains);
+        before.judge(site.name() + " before the cut");
+        during.judge(site.name() + " during the cut");
     }
 
     /** Waits for further acknowledged writes in both clusters. */

@@ -1,6 +1,10 @@
 package dev.quorate.integration.datacenters;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.benchmarks.report.Latencies;
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.SteadyRate;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
@@ -30,7 +34,12 @@ final class SteadyWrites implements AutoCloseable {
     private int failuresTaken;
 
     /** The answers in some time. */
-    record Period(long writes, Latencies latencies, Set<String> keys, List<Throwable> failures) {}
+    record Period(long writes, Latencies latencies, Set<String> keys, List<Throwable> failures) {
+        void judge(String what) {
+            assertThat(failures).as(what).allMatch(Starvation::explains);
+            Budget.judgeShare(what, failures.size(), writes);
+        }
+    }
 
     SteadyWrites(Site site, int perSecond, int mostInFlight, int keys) {
         this.site = site.name();

@@ -7,6 +7,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.integration.Alone;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.ClassArchive;
 import dev.quorate.integration.process.Programs;
@@ -27,12 +29,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whether the benchmarks that start nodes run to their ends. What they measure here means nothing.
+ * Whether the benchmarks that start nodes run to their ends with hardly any failed calls. The speeds that they measure here mean nothing.
  */
+@Alone
 final class OwnNodesBenchIT {
     private static final String REPOSITORY = System.getProperty("repository");
 
-    private static final Pattern REASON = Pattern.compile("([^{ ]+)=\\d+");
+    private static final Pattern REASON = Pattern.compile("([^{ ]+)=(\\d+)");
 
     /** No process here runs long enough to gain from the optimising compiler. */
     private static final String QUICK_COMPILER =
@@ -64,7 +67,7 @@ final class OwnNodesBenchIT {
 
     /** A node with TLS and two loops stops and starts under the load of the Java SDK. */
     @Test
-    void aRestartFailsRequestsOnlyByOverload() throws Exception {
+    void aRestartFailsHardlyAnyRequest() throws Exception {
         String report = launch(
                 "kvctl",
                 "bench restart --key-count=500 --warm-up=100ms --rate=100 --quiet=1s --restarts=1 --timeout=30s"
@@ -75,8 +78,14 @@ final class OwnNodesBenchIT {
         // The load keeps its rate, which a starved node rightly refuses. FailedRequestsTest counts on virtual time.
         assertThat(objects(JsonParser.parseString(report).getAsJsonObject(), "rounds"))
                 .singleElement()
-                .satisfies(round -> assertFailedOnlyByStarvationInARestart(
-                        round.getAsJsonObject("failedBy").keySet()));
+                .satisfies(round -> {
+                    assertFailedOnlyByStarvationInARestart(
+                            round.getAsJsonObject("failedBy").keySet());
+                    Budget.judgeShare(
+                            "bench restart",
+                            round.get("failures").getAsLong(),
+                            round.get("operations").getAsLong());
+                });
         assertThat(folder.resolve("seconds.csv")).content().contains(",quiet,", ",away,", ",starting,", ",replay,");
     }
 
@@ -97,9 +106,7 @@ final class OwnNodesBenchIT {
         String report = bench("types --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s"
                 + (withEtcd ? " --etcd=etcd" : ""));
 
-        assertThat(report.lines().filter(line -> line.contains(" %|")))
-                .hasSize(withEtcd ? 19 : 16)
-                .allSatisfy(OwnNodesBenchIT::assertFailedOnlyByStarvation);
+        judgeRows(report, " %|", withEtcd ? 19 : 16);
         assertThat(folder.resolve(".quorate/types-etcd")).doesNotExist();
     }
 
@@ -109,9 +116,7 @@ final class OwnNodesBenchIT {
         String report = bench(
                 "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
 
-        assertThat(report.lines().filter(line -> line.contains(" +- ")))
-                .hasSize(4)
-                .allSatisfy(OwnNodesBenchIT::assertFailedOnlyByStarvation);
+        judgeRows(report, " +- ", 4);
     }
 
     @Test
@@ -131,6 +136,14 @@ final class OwnNodesBenchIT {
                 assertThat(turn.get("residentBytes").getAsLong()).isPositive();
             });
         });
+        judgeFailures(
+                objects(result, "stores").stream()
+                        .flatMap(store -> objects(store, "turns").stream())
+                        .map(turn -> turn.getAsJsonObject("failures").asMap().values().stream()
+                                .mapToLong(JsonElement::getAsLong)
+                                .sum())
+                        .toList(),
+                4);
         assertThat(folder.resolve(".quorate/compare/valkey")).doesNotExist();
         assertThat(folder.resolve(".quorate/compare/etcd")).doesNotExist();
         assertThat(compare("--from result.json --svg second.svg")).isEqualTo(report);
@@ -169,6 +182,32 @@ final class OwnNodesBenchIT {
         assertThat(report.lines().filter(line -> line.matches(".* (met|missed)")))
                 .hasSize(8);
         assertThat(folder.resolve(".quorate/join")).doesNotExist();
+    }
+
+    /** The rows that contain the mark have been measured with eight calls in flight. */
+    private static void judgeRows(String report, String mark, int expected) {
+        List<String> rows = report.lines().filter(line -> line.contains(mark)).toList();
+        assertThat(rows).hasSize(expected).allSatisfy(OwnNodesBenchIT::assertFailedOnlyByStarvation);
+        judgeFailures(
+                rows.stream()
+                        .map(row -> REASON.matcher(row)
+                                .results()
+                                .mapToLong(reason -> Long.parseLong(reason.group(2)))
+                                .sum())
+                        .toList(),
+                8);
+    }
+
+    /** A closed loop is one sequential client for each call in flight. A measurement has few calls, so those with any failure have a budget too. */
+    private static void judgeFailures(List<Long> ofMeasurements, int inFlight) {
+        Budget.judgeCount(
+                "failed calls of a benchmark",
+                ofMeasurements.stream().reduce(0L, Long::sum),
+                (long) Budget.FAILURES * inFlight);
+        Budget.judgeCount(
+                "measurements with failed calls",
+                ofMeasurements.stream().filter(failures -> failures > 0).count(),
+                Math.min(Budget.FAILURES, ofMeasurements.size() / 4));
     }
 
     /** The last cell is 0, or has the numbers by reason. */

@@ -1,8 +1,8 @@
 package dev.quorate.integration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.HttpCookie;
@@ -13,7 +13,6 @@ import java.net.http.HttpResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /** One session in the {@link SessionsShop}, which checks every page that it gets. Used by one thread at a time. */
@@ -118,22 +117,31 @@ final class Shopper {
                 .header("Cookie", "session=" + cookie);
     }
 
-    /** Asks again while the shop says that the store is unavailable, or gunicorn closes a connection whose request came late. Both happen on a busy machine. */
+    /** Asks again, at most three times, if the shop says that the store is unavailable, or gunicorn closes a connection whose request came late. Both happen on a busy machine. */
     private HttpResponse<String> send(HttpRequest.Builder request, int status) {
-        AtomicInteger attempts = new AtomicInteger();
-        HttpResponse<String> response = await().pollInSameThread()
-                .dontCatchUncaughtExceptions()
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(
-                        () -> {
-                            attempts.incrementAndGet();
-                            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-                        },
-                        answer -> answer.statusCode() != UNAVAILABLE);
-        askedAgain = attempts.get() > 1;
+        Repetitions repetitions = new Repetitions("a page of " + name);
+        HttpResponse<String> response = answerTo(request.build(), repetitions);
+        askedAgain = repetitions.count() > 0;
         assertThat(response.statusCode())
                 .as("%s of %s: %s", response.request(), name, response.body())
                 .isEqualTo(status);
         return response;
+    }
+
+    private HttpResponse<String> answerTo(HttpRequest request, Repetitions repetitions) {
+        while (true) {
+            try {
+                HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+                if (response.statusCode() != UNAVAILABLE) {
+                    return response;
+                }
+                repetitions.after(response);
+            } catch (IOException closed) {
+                repetitions.after(closed);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException(interrupted);
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.faults.Disturbance;
+import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -11,6 +12,7 @@ import dev.quorate.integration.cluster.Links;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Load;
 import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.load.TypedWrites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leaves another dead for that long. {@code -Dtimeout=2} gives requests the client's usual deadline.
  * The tests have an order, since a node goes on in this JVM after its last kill.
  */
+@Alone
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -50,6 +53,7 @@ final class FaultsUnderLoadIT {
     static void start(@TempDir Path folder) throws IOException {
         cluster = Cluster.start(
                 folder, ClusterPlan.of(3, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS));
+        TypedWrites.createBuckets(cluster);
     }
 
     @AfterAll
@@ -76,7 +80,7 @@ final class FaultsUnderLoadIT {
     @Test
     @Order(2)
     void aKillLosesNoAcknowledgedWrite() throws Exception {
-        try (Trial trial = Trial.on("kill", cluster, CLIENTS)) {
+        try (Trial trial = trialOn(cluster, "kill")) {
             long beganNanos = System.nanoTime();
             do {
                 killAndStart(trial, anyNode(), Duration.ZERO);
@@ -96,17 +100,9 @@ final class FaultsUnderLoadIT {
     @Test
     @Order(3)
     void aPausedOrKilledNodeGetsAllMissedWrites() throws Exception {
-        try (Trial trial = Trial.on("outage", cluster, CLIENTS)) {
+        try (Trial trial = trialOn(cluster, "outage")) {
             ClusterNode node = cluster.node(2);
-            trial.fault("n2 paused");
-            node.pause();
-            try {
-                awaitUnreachable(1, 2);
-                trial.fault("n2 resumed");
-            } finally {
-                node.resume();
-            }
-            cluster.awaitReady();
+            pauseAndResume(trial, node);
             node.moveIntoThisJvm();
 
             killAndStart(trial, node, LONG_RUN);
@@ -120,21 +116,22 @@ final class FaultsUnderLoadIT {
     @Test
     @Order(1)
     void linkFaultsLoseNoAcknowledgedWrite() throws Exception {
-        try (Trial trial = Trial.on("links", cluster, CLIENTS)) {
+        try (Trial trial = trialOn(cluster, "links")) {
             Links links = cluster.links();
             trial.fault("messages from n1 to n2 are lost");
             links.cutOneWay(List.of(1), List.of(2));
-            awaitUnreachable(1, 2);
+            awaitUnreachable(trial, 1, 2);
             healLinks(trial);
 
             trial.fault("all messages to n3 are lost");
             links.cutOneWay(List.of(1, 2), List.of(3));
-            awaitUnreachable(1, 3);
+            awaitUnreachable(trial, 1, 3);
             healLinks(trial);
 
             trial.phase("n1 and n2 are 60 ms apart each way");
             links.disturb(Disturbance.delayedBy(Duration.ofMillis(60)), List.of(1), List.of(2));
             trial.phase("n1 shares 20 kB/s with its peers");
+            trial.budget().strike();
             links.disturb(Disturbance.throttledTo(20_000), List.of(1), List.of(2, 3));
             healLinks(trial);
 
@@ -158,7 +155,7 @@ final class FaultsUnderLoadIT {
     @Test
     @Order(4)
     void anEmptyNodeAnswersNoReadsUntilItHasAllDataAgain() throws Exception {
-        try (Trial trial = Trial.on("wipe", cluster, CLIENTS)) {
+        try (Trial trial = trialOn(cluster, "wipe")) {
             ClusterNode node = cluster.node(1);
             trial.fault("n1 killed and wiped");
             node.kill();
@@ -177,6 +174,24 @@ final class FaultsUnderLoadIT {
         }
     }
 
+    static Trial trialOn(Cluster cluster, String name) {
+        Trial trial = Trial.on(name, cluster, CLIENTS);
+        trial.useEveryType();
+        return trial;
+    }
+
+    static void pauseAndResume(Trial trial, ClusterNode node) throws Exception {
+        trial.fault(node.id() + " paused");
+        node.pause();
+        try {
+            awaitUnreachable(trial, 1, node.number());
+            trial.fault(node.id() + " resumed");
+        } finally {
+            node.resume();
+        }
+        trial.cluster().awaitReady();
+    }
+
     private ClusterNode anyNode() {
         return cluster.node(1 + random.nextInt(3));
     }
@@ -190,11 +205,15 @@ final class FaultsUnderLoadIT {
         cluster.awaitReady();
     }
 
-    private static void awaitUnreachable(int observer, int peer) {
+    /** The clients must not need that verdict, so they are served at once. */
+    private static void awaitUnreachable(Trial trial, int observer, int peer) {
+        trial.serve();
         await("n" + observer + " misses n" + peer)
                 .pollInterval(Duration.ofMillis(100))
-                .until(() ->
-                        cluster.node(observer).unreachableBecause("n" + peer).isPresent());
+                .until(() -> trial.cluster()
+                        .node(observer)
+                        .unreachableBecause("n" + peer)
+                        .isPresent());
     }
 
     private static void healLinks(Trial trial) {

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
+import dev.quorate.integration.load.TypedWrites;
+import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.sdk.Bucket;
@@ -40,6 +44,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes are killed or stopped while clients write, and start again on the same directory. */
+@Alone
 @ExtendWith(NodeLogs.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RestartIT {
@@ -56,6 +61,7 @@ final class RestartIT {
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
         processes = Cluster.start(folder, ClusterPlan.of(3, 7));
+        TypedWrites.createBuckets(processes);
     }
 
     @AfterAll
@@ -71,6 +77,7 @@ final class RestartIT {
             for (ClusterNode node : processes.nodes()) {
                 long boot = node.status().getBoot();
                 writers.awaitMore();
+                writers.budget.fault(node.id() + " is killed, and starts");
                 node.kill();
                 writers.awaitMore();
                 node.start();
@@ -80,7 +87,7 @@ final class RestartIT {
                         .isGreaterThan(startNumber(boot));
             }
             writers.stop();
-            assertEverythingIsThere(processes, writers.acknowledged());
+            assertEverythingIsThere(processes, writers);
         }
     }
 
@@ -90,35 +97,38 @@ final class RestartIT {
     void acknowledgedWritesSurviveWhenAllNodesAreKilledAtOnce() throws Exception {
         try (Writers writers = new Writers(processes, "at once")) {
             writers.awaitMore();
+            // No call can succeed without any node, so this client would run out of repetitions.
+            writers.typed.stop();
+            writers.budget.fault("all nodes are killed");
             for (ClusterNode node : processes.nodes()) {
                 node.kill();
             }
             writers.stop();
             processes.nodes().forEach(ClusterNode::moveIntoThisJvm);
             processes.start();
-            assertEverythingIsThere(processes, writers.acknowledged());
+            assertEverythingIsThere(processes, writers);
         }
     }
 
-    /** Only a busy machine may fail a request, and each node ends with exit code 0. */
+    /** Only a stall may fail a request, and each node ends with exit code 0. */
     @Test
     void aRollingRestartLosesNothingAndOnlyStarvationFailsARequest(@TempDir Path folder) throws Exception {
         try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, 9).inThisJvmExcept(3))) {
+            TypedWrites.createBuckets(cluster);
             try (Writers writers = new Writers(cluster, "rolling")) {
                 for (ClusterNode node : cluster.nodes()) {
                     long boot = node.status().getBoot();
                     writers.awaitMore();
-                    assertThat(node.stop()).as("exit code of %s", node.id()).isZero();
+                    writers.budget.phase(node.id() + " restarts");
                     node.moveIntoThisJvm();
-                    node.start();
-                    cluster.awaitReady();
+                    cluster.restartWith(node, Programs.THIS_RELEASE, writers::awaitMore);
                     assertThat(startNumber(node.status().getBoot()))
                             .as("start number of %s", node.id())
                             .isGreaterThan(startNumber(boot));
                 }
                 writers.stop();
                 assertThat(writers.failed()).as("requests that failed").allMatch(Starvation::explains);
-                assertEverythingIsThere(cluster, writers.acknowledged());
+                assertEverythingIsThere(cluster, writers);
             }
             for (ClusterNode node : cluster.nodes()) {
                 assertThat(node.stop()).as("exit code of %s", node.id()).isZero();
@@ -133,6 +143,7 @@ final class RestartIT {
         try (Writers writers = new Writers(processes, "paused")) {
             writers.awaitMore();
             ClusterNode paused = processes.node(2);
+            writers.budget.fault("n2 is paused, and resumes");
             paused.pause();
             try {
                 writers.awaitMore();
@@ -141,7 +152,7 @@ final class RestartIT {
             }
             processes.awaitReady();
             writers.stop();
-            assertEverythingIsThere(processes, writers.acknowledged());
+            assertEverythingIsThere(processes, writers);
         }
     }
 
@@ -182,7 +193,9 @@ final class RestartIT {
         return boot >>> 32;
     }
 
-    private static void assertEverythingIsThere(Cluster cluster, List<String> keys) {
+    private static void assertEverythingIsThere(Cluster cluster, Writers writers) {
+        writers.typed.judge();
+        List<String> keys = writers.acknowledged();
         List<String> lost = new ArrayList<>();
         try (QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
@@ -209,6 +222,8 @@ final class RestartIT {
     /** Clients that write each key once. */
     private static final class Writers implements AutoCloseable {
         private final QuorateClient client;
+        private final Budget budget;
+        private final TypedWrites typed;
         private final List<Thread> threads = new ArrayList<>();
         private final AtomicBoolean over = new AtomicBoolean();
         private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
@@ -218,6 +233,8 @@ final class RestartIT {
 
         Writers(Cluster cluster, String name) {
             client = cluster.clientWithDefaults();
+            budget = new Budget("RestartIT " + name);
+            typed = TypedWrites.start(cluster, budget, call -> failed.add(call.failure()));
             for (int i = 0; i < WRITERS; i++) {
                 String prefix = name + " " + i + "-";
                 Thread thread = new Thread(() -> write(prefix), "writer-" + i);
@@ -235,6 +252,7 @@ final class RestartIT {
                     acknowledged.add(key);
                 } catch (QuorateException failure) {
                     failed.add(failure);
+                    budget.chargeAndBackOff(Thread.currentThread().getName(), failure);
                 }
                 try {
                     Thread.sleep(acknowledged.size() < awaited ? PAUSE_MILLIS : LONG_PAUSE_MILLIS);
@@ -244,12 +262,14 @@ final class RestartIT {
             }
         }
 
-        /** Waits for a number of further acknowledged writes. */
+        /** Waits for a round of all types and owners, and for a number of further acknowledged writes. */
         void awaitMore() {
+            typed.awaitRound();
             int enough = acknowledged.size() + ENOUGH;
             // A few more, so that the next fault meets writes in flight.
             awaited = enough + ENOUGH / 4;
-            await(enough + " acknowledged writes").until(() -> acknowledged.size() >= enough);
+            await(enough + " acknowledged writes").until(() -> acknowledged.size() >= enough || budget.isExceeded());
+            budget.check();
         }
 
         void stop() throws InterruptedException {
@@ -260,6 +280,8 @@ final class RestartIT {
                         .as("%s still runs", thread.getName())
                         .isFalse();
             }
+            typed.stop();
+            budget.judge();
         }
 
         List<String> acknowledged() {
@@ -273,6 +295,7 @@ final class RestartIT {
         @Override
         public void close() {
             over.set(true);
+            typed.close();
             client.close();
         }
     }

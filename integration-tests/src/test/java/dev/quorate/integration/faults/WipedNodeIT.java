@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
@@ -119,6 +120,8 @@ final class WipedNodeIT {
         // Each event loop leads its own exchanges. A node that has missed a starved peer compares with it again.
         double begun = cluster.sum("anti_entropy_exchanges_under_way") + endedExchanges(cluster) - endedBefore;
         long comparisons = (long) Math.ceil(begun / cluster.node(1).metric("loops"));
+        // Two nodes that have missed each other both compare again.
+        Budget.judgeCount("WipedNodeIT, comparisons beyond the six of a round", comparisons - 6, 2 * Budget.FAILURES);
         assertThat(bytes)
                 .as("bytes of %d comparisons of 64 slots", comparisons)
                 .isBetween(6 * 64 * 10L, Math.max(6, comparisons) * 64 * 20L);

@@ -86,15 +86,22 @@ public final class Load implements AutoCloseable {
     private final Set<String> attempted = ConcurrentHashMap.newKeySet();
     private final AtomicInteger mostSiblings = new AtomicInteger();
 
+    private final Budget budget;
     private final Pace pace;
     private final AtomicInteger reconnected = new AtomicInteger();
     private final ReadOptions reads;
     private final WriteOptions writes;
     private final WriteOptions blindWrites;
     private volatile UnaryOperator<QuorateClient.Builder> credentials;
+    private volatile boolean connected;
 
     private Load(
-            UnaryOperator<QuorateClient.Builder> credentials, int clients, ReadOptions reads, WriteOptions writes) {
+            Budget budget,
+            UnaryOperator<QuorateClient.Builder> credentials,
+            int clients,
+            ReadOptions reads,
+            WriteOptions writes) {
+        this.budget = budget;
         this.pace = new Pace(clients);
         this.reads = reads;
         this.writes = writes;
@@ -107,9 +114,10 @@ public final class Load implements AutoCloseable {
      *
      * @param seeds the first nodes of the clients, used in turn
      */
-    static Load start(Cluster cluster, List<String> seeds, int clients) {
+    static Load start(Cluster cluster, List<String> seeds, int clients, Budget budget) {
         return start(
                 new Load(
+                        budget,
                         cluster::authorize,
                         clients,
                         ReadOptions.DEFAULT.withR(QUORUM),
@@ -119,9 +127,9 @@ public final class Load implements AutoCloseable {
     }
 
     /** The same with the bucket's R and W, for a cluster whose replicas grow. Every strict read must meet every strict write. */
-    public static Load startWithDefaults(Cluster cluster, int clients) {
+    public static Load startWithDefaults(Cluster cluster, int clients, Budget budget) {
         return start(
-                new Load(cluster::authorize, clients, ReadOptions.DEFAULT, WriteOptions.DEFAULT),
+                new Load(budget, cluster::authorize, clients, ReadOptions.DEFAULT, WriteOptions.DEFAULT),
                 List.of(cluster.seeds()),
                 clients);
     }
@@ -147,6 +155,7 @@ public final class Load implements AutoCloseable {
             // The nodes have just started, and hundreds of TLS handshakes may keep them busy for seconds. The history
             // keeps these requests.
             load.failures.clear();
+            load.connected = true;
             return load;
         } catch (RuntimeException | Error failed) {
             load.close();
@@ -156,19 +165,30 @@ public final class Load implements AutoCloseable {
 
     /**
      * Waits until every client has begun a number of writes and got their acknowledgements. A failure makes its client begin again, unless {@link Starvation}
-     * explains it.
+     * explains it. Fails as soon as a client has exceeded its budget.
      */
     public void serveAll(String when) {
         working.forEach(Client::demandService);
         pace.wake();
         for (Client client : working) {
             await(client.name + " is served: " + when)
-                    .untilAsserted(() -> assertThat(client.isServed() || !defects.isEmpty())
+                    .untilAsserted(() -> assertThat(client.isServed() || hasFailed())
                             .as("served; the last failure was %s", client.lastFailure)
                             .isTrue());
         }
         assertNoDefect();
         pace.burst();
+    }
+
+    /** Waits until the clients have completed so many more operations. */
+    void goOnFor(int more) {
+        long enough = operations() + more;
+        atFullSpeed(() -> await(more + " more operations").until(() -> operations() >= enough || hasFailed()));
+        assertNoDefect();
+    }
+
+    private boolean hasFailed() {
+        return !defects.isEmpty() || budget.isExceeded();
     }
 
     /** The clients make only short pauses while this runs. */
@@ -225,6 +245,7 @@ public final class Load implements AutoCloseable {
     }
 
     private void assertNoDefect() {
+        budget.check();
         for (Throwable defect : defects) {
             throw new AssertionError("a client ended with " + defect, defect);
         }
@@ -483,7 +504,11 @@ public final class Load implements AutoCloseable {
 
             } catch (QuorateException failure) {
                 if (!over.get() || failure.reason() != QuorateException.Reason.CLIENT_CLOSED) {
-                    failed(new Failed(began, System.nanoTime(), name, request, failure));
+                    Failed failed = new Failed(began, System.nanoTime(), name, request, failure);
+                    failed(failed);
+                    if (connected) {
+                        budget.chargeAndBackOff(name, failed);
+                    }
                 }
             }
         }

@@ -12,7 +12,7 @@ record Phase(String what, boolean faulty, long beganNanos, long endedNanos) {
                 .toList();
     }
 
-    boolean overlaps(Load.Failed failed) {
+    private boolean overlaps(Load.Failed failed) {
         return failed.endedNanos() - beganNanos >= 0 && endedNanos - failed.beganNanos() >= 0;
     }
 }

@@ -1,7 +1,5 @@
 package dev.quorate.integration.load;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -26,7 +24,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** The failures that a busy machine may cause in a healthy cluster: overload and timeouts. Only tests on virtual time can demand that there are none. */
+/** The failures that a busy machine may cause in a healthy cluster: overload and timeouts. A broken failover causes the same, so a {@link Budget} bounds their number. */
 public final class Starvation {
     /** The last two are timeouts between nodes: replicas answered too late, or have been silent for too long to be asked. */
     private static final Set<Reason> REASONS =
@@ -139,11 +137,9 @@ public final class Starvation {
         }
     }
 
-    /** Makes a call again while it fails in this way. Any other failure is thrown. The call must be safe to repeat. */
+    /** Makes a call again if it fails in this way, as often as {@link Repetitions} allows. Any other failure is thrown. The call must be safe to repeat. */
     public static <T> T outlast(Callable<T> call) {
-        return await().pollInSameThread()
-                .ignoreExceptionsMatching(Starvation::explains)
-                .until(call, answer -> true);
+        return Repetitions.despite("a call", call, Starvation::explains);
     }
 
     /**

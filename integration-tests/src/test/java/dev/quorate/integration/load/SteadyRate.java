@@ -1,5 +1,7 @@
 package dev.quorate.integration.load;
 
+import dev.quorate.integration.sdk.JavaDriver.Step;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.benchmarks.load.OpenLoop;
@@ -12,12 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a test's own operations in the {@link OpenLoop} of the benchmarks. It keeps their exceptions, so that {@link Starvation} can judge them. An operation
+ * Runs a test's own operations in the {@link OpenLoop} of the benchmarks. It keeps their exceptions, to judge them. An operation
  * without room waits and is not dropped, so a slow machine only delays it.
  */
 public final class SteadyRate {
@@ -27,6 +30,7 @@ public final class SteadyRate {
     private final int mostInFlight;
     private final Semaphore room;
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    private final LongAdder ended = new LongAdder();
     private final OpenLoop loop;
     private volatile @Nullable Throwable defect;
 
@@ -60,6 +64,12 @@ public final class SteadyRate {
     /** In the order in which they occurred. */
     public List<Throwable> failures() {
         return List.copyOf(failures);
+    }
+
+    /** Only {@link Starvation} may have failed operations so far, and no more than their {@link Budget} allows. */
+    public void judge(String what) {
+        assertThat(failures()).as("failures of %s", what).allMatch(Starvation::explains);
+        Budget.judgeShare(what, failures.size(), ended.sum());
     }
 
     /** Waits for the last answers. Fails if an operation could not even begin. */
@@ -98,6 +108,7 @@ public final class SteadyRate {
             if (failure != null) {
                 failures.add(failure instanceof CompletionException ? failure.getCause() : failure);
             }
+            ended.increment();
             completion.completed(failure == null ? null : "FAILED");
             room.release();
         }

@@ -1,7 +1,6 @@
 package dev.quorate.integration.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -14,17 +13,21 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Runs a cluster under load through phases, with a fault or without, and demands what holds on a machine of any speed:
+ * Runs a cluster under load through phases, with a fault or without, and demands this:
  *
  * <ul>
  *   <li>The history is correct, as judged by the checker of the simulation: no acknowledged write is lost, and no wrong value is returned.
  *   <li>Outside of faults, no request fails but by {@link Starvation}.
- *   <li>Every client is served in every phase. A phase ends only then, see {@link Load#serveAll}.
+ *   <li>Every client is served in every phase. A phase ends only then, see {@link #serve}.
+ *   <li>No client has more failures than its {@link Budget} allows, during a fault either.
  * </ul>
  *
- * How many requests a fault fails, and for how long, is checked on virtual time.
+ * The exact number of requests that a fault fails is checked on virtual time.
  */
 public final class Trial implements AutoCloseable {
     /** Long, so that requests on a busy machine are slow but seldom fail. */
@@ -45,24 +48,30 @@ public final class Trial implements AutoCloseable {
     private final String name;
     private final Cluster cluster;
     private final boolean ownsCluster;
+    private final Budget budget;
     private final Load load;
+    private final Queue<Load.Failed> typedFailures = new ConcurrentLinkedQueue<>();
+    private final List<Runnable> demands = new ArrayList<>();
     private final List<Phase> ended = new ArrayList<>();
+    private Optional<TypedWrites> typed = Optional.empty();
     private String what = "quiet";
     private boolean faulty;
-    private long phaseBeganNanos = System.nanoTime();
+    private long phaseBeganNanos;
     private long operationsBefore;
 
-    private Trial(String name, Cluster cluster, boolean ownsCluster, Load load) {
+    private Trial(String name, Cluster cluster, boolean ownsCluster, List<String> seeds, int clients) {
         this.name = name;
         this.cluster = cluster;
         this.ownsCluster = ownsCluster;
-        this.load = load;
         System.out.println(name + ": repeat the choices with -Dseed=" + SEED);
+        budget = new Budget(name);
+        load = Load.start(cluster, seeds, clients, budget);
+        phaseBeganNanos = System.nanoTime();
     }
 
     /** Puts a running cluster under load, with keys that no earlier trial has used. The cluster outlives the trial. */
     public static Trial on(String name, Cluster cluster, int clients) {
-        return new Trial(name, cluster, false, Load.start(cluster, List.of(cluster.seeds()), clients));
+        return new Trial(name, cluster, false, List.of(cluster.seeds()), clients);
     }
 
     /** Starts the nodes and clients that know all of them. The cluster is closed with the trial. */
@@ -86,7 +95,7 @@ public final class Trial implements AutoCloseable {
         try {
             cluster.start();
             prepared.run();
-            return new Trial(name, cluster, true, Load.start(cluster, seeds, clients));
+            return new Trial(name, cluster, true, seeds, clients);
         } catch (IOException | RuntimeException | Error failed) {
             cluster.close();
             throw failed;
@@ -101,7 +110,33 @@ public final class Trial implements AutoCloseable {
         return load;
     }
 
-    /** Waits until every client is served in the present state of the cluster, and then begins a phase without a fault. */
+    public Budget budget() {
+        return budget;
+    }
+
+    /** For a client of the test's own, which charges its failures to {@link #budget}. */
+    public void alsoServe(Runnable awaitProgress) {
+        demands.add(awaitProgress);
+    }
+
+    /** Adds {@link TypedWrites} to the clients. Their buckets must exist. */
+    public void useEveryType() {
+        typed = Optional.of(TypedWrites.start(cluster, budget, typedFailures::add));
+    }
+
+    /** Waits until every client is served in the present state of the cluster. A fault must last until then, or a long timeout would hide a missing failover. */
+    public void serve() {
+        typed.ifPresent(TypedWrites::awaitRound);
+        demands.forEach(Runnable::run);
+        load.serveAll(what);
+    }
+
+    /** Restarts a node in good order with that release. It stays down until every client is served without it. */
+    public void restart(ClusterNode node, String release) throws IOException, InterruptedException {
+        cluster.restartWith(node, release, this::serve);
+    }
+
+    /** Serves every client, and then begins a phase without a fault. */
     public void phase(String next) {
         begin(next, false);
     }
@@ -112,46 +147,44 @@ public final class Trial implements AutoCloseable {
     }
 
     private void begin(String next, boolean withFault) {
-        load.serveAll(what);
+        serve();
         endPhase();
+        budget.phase(next);
+        if (withFault) {
+            budget.strike();
+        }
         what = next;
         faulty = withFault;
     }
 
     /** Waits until the clients have completed so many more operations. */
     public void goOnFor(int operations) {
-        long enough = load.operations() + operations;
-        load.atFullSpeed(() -> await(operations + " more operations").until(() -> load.operations() >= enough));
+        load.goOnFor(operations);
     }
 
     /** Serves all clients again and again, for at least so long. This is for long runs, since each phase serves them once anyway. */
     public void goOn(Duration duration) {
         long beganNanos = System.nanoTime();
         while (System.nanoTime() - beganNanos < duration.toNanos()) {
-            load.serveAll(what);
+            serve();
         }
     }
 
     /** Ends the last phase and the load. Later checks are about data. */
     public void endLoad() throws InterruptedException {
-        load.serveAll(what);
+        serve();
+        typed.ifPresent(TypedWrites::stop);
         load.stop();
         endPhase();
+        budget.judge();
     }
 
     private void endPhase() {
         Phase phase = new Phase(what, faulty, phaseBeganNanos, System.nanoTime());
         ended.add(phase);
-        List<Load.Failed> failed =
-                load.failures().stream().filter(phase::overlaps).toList();
         System.out.printf(
-                "%s: %-44s %5.1f s, %5d operations, %d failed%s%n",
-                name,
-                what,
-                (phase.endedNanos() - phase.beganNanos()) / 1e9,
-                load.operations() - operationsBefore,
-                failed.size(),
-                failed.isEmpty() ? "" : ", the last of them " + failed.get(failed.size() - 1));
+                "%s: %-44s %5.1f s, %5d operations%n",
+                name, what, (phase.endedNanos() - phase.beganNanos()) / 1e9, load.operations() - operationsBefore);
         phaseBeganNanos = phase.endedNanos();
         operationsBefore = load.operations();
     }
@@ -191,13 +224,17 @@ public final class Trial implements AutoCloseable {
                 name, load.operations(), load.keys().size(), load.mostSiblings(), violations.size() + all.size());
         assertThat(violations).isEmpty();
         assertThat(all).isEmpty();
-        assertThat(Phase.unexplained(load.failures(), ended))
+        typed.ifPresent(TypedWrites::judge);
+        List<Load.Failed> failures = new ArrayList<>(load.failures());
+        failures.addAll(typedFailures);
+        assertThat(Phase.unexplained(failures, ended))
                 .as("failures outside of faults, in %s", ended)
                 .isEmpty();
     }
 
     @Override
     public void close() {
+        typed.ifPresent(TypedWrites::close);
         load.close();
         if (ownsCluster) {
             cluster.close();

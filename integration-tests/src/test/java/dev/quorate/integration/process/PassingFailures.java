@@ -3,9 +3,9 @@ package dev.quorate.integration.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs.Ended;
-import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Runs a command of kvctl that reads or writes keys again while a starved node fails it. Unlike an SDK, kvctl makes one attempt, which a peer's silence of
+ * Runs a command of kvctl that reads or writes keys again if a starved node fails it, as often as {@link Repetitions} allows.
+ * Unlike an SDK, kvctl makes one attempt, which a peer's silence of
  * half a second can fail. A command that names its own {@code --timeout} runs once, so that a test can expect such a failure.
  */
 public final class PassingFailures {
@@ -37,7 +38,7 @@ public final class PassingFailures {
 
     /** @param words of the command that {@code run} runs */
     public static Ended outlast(List<String> words, Callable<Ended> run) {
-        return repeat(String.join(" ", words), run, ended -> isPassing(words, ended));
+        return Repetitions.until(String.join(" ", words), run, ended -> !isPassing(words, ended));
     }
 
     /** Runs an example, which makes one attempt as kvctl does. It must be safe to repeat. */
@@ -47,22 +48,19 @@ public final class PassingFailures {
 
     /** The same for a program that reports its failures in another way than by its exit code. */
     public static Ended outlastProgram(Callable<Ended> run, Predicate<Ended> hasFailed) {
-        return repeat("a program", run, ended -> hasFailed.test(ended) && Starvation.explainsOutput(ended.said()));
+        return Repetitions.until(
+                "a program", run, ended -> !hasFailed.test(ended) || !Starvation.explainsOutput(ended.said()));
     }
 
     /** Runs {@code cluster status} or {@code dev status} until it no longer takes a node for unreachable, as it may do with a starved one. */
     public static Ended statusOfAllNodes(Callable<Ended> status) {
-        Ended ended = repeat("all nodes are up", status, run -> run.exitCode() == A_NODE_IS_DOWN);
-        assertThat(ended.exitCode()).as("%s", ended).isZero();
-        return ended;
-    }
-
-    private static Ended repeat(String what, Callable<Ended> run, Predicate<Ended> isPassing) {
-        return await(what)
+        Ended ended = await("all nodes are up")
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollInterval(PAUSE)
-                .until(run, isPassing.negate());
+                .until(status, run -> run.exitCode() != A_NODE_IS_DOWN);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
     }
 
     static boolean applyTo(List<String> words) {
@@ -82,14 +80,14 @@ public final class PassingFailures {
     /** The same as lines for a shell, which repeats other commands too after a refusal. It leaves the last output in the file, and the last exit code in {@code $code}. */
     public static String outlastInShell(String command, String file) {
         return """
-                for attempt in $(seq %d); do
+                for gap in %s 0; do
                     code=0; { %s
                 } >%s 2>&1 || code=$?
                     [ $code != 0 ] && grep -qE '%s' %3$s || break
-                    sleep 1
+                    sleep $gap
                 done
                 """.formatted(
-                        Patience.LIMIT.toSeconds(),
+                        Repetitions.gapsInSeconds(),
                         command,
                         file,
                         passingFor(List.of(command.split(" "))).pattern());

@@ -3,6 +3,8 @@ package dev.quorate.integration.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
@@ -38,6 +40,7 @@ final class Visitors implements AutoCloseable {
     private static final Pattern TICKET = Pattern.compile("ticket is number (\\d+)");
 
     private final URI site;
+    private final Budget budget = new Budget("visitors");
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
@@ -69,6 +72,7 @@ final class Visitors implements AutoCloseable {
 
     /** Makes the change in the midst of visits, waits for some more, and then tries every cookie that there has been. */
     void visitWhile(String phase, Change change) throws IOException, InterruptedException, ExecutionException {
+        budget.fault(phase);
         int before = ended.get();
         admitted.release(MOST_VISITS_DURING_CHANGE);
         awaitEnded(before + 1, phase);
@@ -77,6 +81,7 @@ final class Visitors implements AutoCloseable {
         admitted.release(VISITS_PER_PHASE);
         awaitEnded(before + MOST_VISITS_DURING_CHANGE - left + VISITS_PER_PHASE, phase);
         checkAllCookies();
+        budget.check();
     }
 
     private void awaitEnded(int visits, String phase) throws InterruptedException, ExecutionException {
@@ -149,7 +154,7 @@ final class Visitors implements AutoCloseable {
             request.header("Content-Type", "application/x-www-form-urlencoded")
                     .POST(HttpRequest.BodyPublishers.ofString(form));
         }
-        long giveUpAtNanos = System.nanoTime() + Patience.LIMIT.toNanos();
+        Repetitions repetitions = new Repetitions("the page " + path);
         while (true) {
             Object failure;
             try {
@@ -163,9 +168,8 @@ final class Visitors implements AutoCloseable {
                 failure = closed;
             }
             failedPages.incrementAndGet();
-            assertThat(giveUpAtNanos - System.nanoTime())
-                    .as("time left for %s", failure)
-                    .isPositive();
+            budget.charge(Thread.currentThread().getName(), failure);
+            repetitions.after(failure);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Load;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
@@ -50,7 +51,9 @@ final class GrowthIT {
             List<String> filled = Filling.write("GrowthIT", cluster, KEYS, VALUE);
             cluster.join(1);
             cluster.join(1);
-            try (Load load = Load.startWithDefaults(cluster, CLIENTS)) {
+            Budget budget = new Budget("GrowthIT");
+            try (Load load = Load.startWithDefaults(cluster, CLIENTS, budget)) {
+                budget.phase("the replicas are raised");
                 cluster.administer("cluster", "replicas", "3");
                 Ended plan = cluster.kvctl("cluster", "plan");
                 assertThat(plan.out()).contains("n3 joins", "bucket default goes from N=1 R=1 W=1 to N=3 R=2 W=2");
@@ -60,10 +63,12 @@ final class GrowthIT {
                         .as("failures while the replicas were raised")
                         .allMatch(failed -> Starvation.explains(failed.failure()));
 
+                budget.fault("n1 is destroyed");
                 cluster.node(1).kill();
                 cluster.node(1).wipe();
                 load.serveAll("n1 is destroyed");
                 load.stop();
+                budget.judge();
 
                 assertThat(load.readEverything(cluster.seeds(), Load.QUORUM, true))
                         .isEmpty();

@@ -50,7 +50,7 @@ final class PacedLoad implements AutoCloseable {
         return bucket.putAsync(key, key).thenRun(() -> written.add(key));
     }
 
-    /** Ends the load, and checks that only a busy machine has failed operations, and that every write is there. */
+    /** Ends the load, and checks that hardly any operation has failed, and that every write is there. */
     void judge() {
         operations.stop();
         List<String> keys = List.copyOf(written);
@@ -69,7 +69,7 @@ final class PacedLoad implements AutoCloseable {
                                     .extracting(Sibling::value)
                                     .containsOnly(key));
         }
-        assertThat(operations.failures()).allMatch(Starvation::explains);
+        operations.judge("the paced load");
     }
 
     @Override

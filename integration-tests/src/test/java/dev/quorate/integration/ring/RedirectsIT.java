@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -96,8 +97,7 @@ final class RedirectsIT {
 
     /** Returns OK, or the reason of an error that no busy machine explains. */
     private static String get(BlockingClientCall<PipelineRequest, PipelineResponse> stream, String key) {
-        return await().pollInSameThread()
-                .until(() -> getOnce(stream, key), reason -> !Starvation.explainsReason(reason));
+        return Repetitions.until("a get", () -> getOnce(stream, key), reason -> !Starvation.explainsReason(reason));
     }
 
     private static String getOnce(BlockingClientCall<PipelineRequest, PipelineResponse> stream, String key)

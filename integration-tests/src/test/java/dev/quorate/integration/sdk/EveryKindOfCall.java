@@ -2,6 +2,8 @@ package dev.quorate.integration.sdk;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.sdk.Situation.Line;
 import java.io.IOException;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * The step {@code calls}: it writes a new key in each type of bucket, and reads it back. After an unknown outcome it begins that type again with another key,
- * so each must succeed in the end. Only virtual time can tell how many such outcomes a fault causes: see {@code FailedRequestsTest}.
+ * at most three times. All failed calls count against the {@link Budget} of one fault.
  */
 final class EveryKindOfCall {
     /** Performs a step. */
@@ -21,6 +23,7 @@ final class EveryKindOfCall {
     private record Kind(String bucket, String steps) {}
 
     private static final String UNKNOWN = "unknown";
+    private static final String CLIENT = "the SDK";
 
     /** The linearizable calls are first: they suffer most from a node that has not noticed its fault yet. */
     private static final List<Kind> KINDS = List.of(
@@ -47,16 +50,22 @@ final class EveryKindOfCall {
                     members {mode: strict} -> {members: [book]}"""));
 
     private final Steps steps;
+    private final Budget budget = new Budget("every kind of call");
     private final JsonArray wrong = new JsonArray();
 
     EveryKindOfCall(Steps steps) {
         this.steps = steps;
+        budget.strike();
     }
 
     /** @param keys gives the key for a bucket */
     void make(UnaryOperator<String> keys) throws IOException {
         for (Kind kind : KINDS) {
-            JsonObject last = Repeats.until(result -> !result.has(UNKNOWN), () -> make(kind, keys.apply(kind.bucket)));
+            Repetitions repetitions = new Repetitions("the calls in " + kind.bucket);
+            JsonObject last;
+            do {
+                last = make(kind, keys.apply(kind.bucket));
+            } while (last.has(UNKNOWN) && repetitions.mayFollow(last));
             last.asMap().values().forEach(wrong::add);
         }
     }
@@ -70,9 +79,10 @@ final class EveryKindOfCall {
             fields.addProperty("key", key);
             fields.addProperty("codec", "text");
             JsonObject result = steps.ask(line.op(), fields);
+            Repeats.chargeRepeated(result, budget, CLIENT);
             if (!line.accepts(result)) {
                 String text = kind.bucket + " " + key + ": " + line.text() + " gave " + result;
-                System.out.println(text);
+                budget.charge(CLIENT, text);
                 verdict.addProperty(Line.hasUnknownOutcome(result) ? UNKNOWN : "wrong", text);
                 break;
             }
@@ -81,6 +91,11 @@ final class EveryKindOfCall {
     }
 
     JsonObject result() {
+        try {
+            budget.judge();
+        } catch (Budget.Exceeded exceeded) {
+            wrong.add(exceeded.getMessage());
+        }
         JsonObject result = new JsonObject();
         result.add("wrong", wrong);
         return result;

@@ -1,7 +1,6 @@
 package dev.quorate.integration.sdk;
 
-import static org.awaitility.Awaitility.await;
-
+import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
@@ -31,13 +30,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All SDKs go on while the processes of nodes are slowed down, paused, cut off and killed. The last situation replaces a node, so the tests have an order. */
+@Alone
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SdkFaultsIT {
     private static final int KILLS = Boolean.getBoolean("sdk.full") ? 16 : 2;
-    private static final int CHANGES_OF_A_PHASE = 200;
+
+    /** Of each program. Some of so many carts have the killed node as their first owner. */
+    private static final int ITEMS_OF_A_PHASE = 40;
 
     /** Between two changes of a program, while a node needs the processor to start. */
     private static final int LONGEST_PAUSE_MILLIS = 400;
@@ -93,9 +95,9 @@ final class SdkFaultsIT {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (SdkDrivers.Running drivers = today.start()) {
             try {
+                drivers.byName().forEach((name, driver) -> carts.connect(name, driver, nodes.cluster()));
                 for (SdkDriver driver : drivers.byName().values()) {
                     Random random = new Random(Trial.SEED + programs.size());
-                    SharedCarts.connect(driver, nodes.cluster());
                     programs.add(threads.submit(() -> {
                         while (!over.get()) {
                             carts.change(driver, random);
@@ -115,6 +117,7 @@ final class SdkFaultsIT {
                 }
             }
             System.out.println("SdkFaultsIT: " + drivers.byName().keySet() + ": " + carts);
+            carts.budget().judge();
             drivers.byName().values().forEach(carts::judge);
         }
     }
@@ -122,13 +125,15 @@ final class SdkFaultsIT {
     private void killNodesInTurn(SharedCarts carts) throws Exception {
         List<ClusterNode> all = nodes.cluster().nodes();
         for (int kills = 0; kills < KILLS; kills++) {
-            for (String fault : List.of("kill", "start")) {
-                int before = carts.changes();
-                await().until(() -> carts.changes() >= before + CHANGES_OF_A_PHASE);
-                waitsForANode = fault.equals("start");
-                nodes.disturb(fault, all.get(kills % all.size()));
-                waitsForANode = false;
-            }
+            ClusterNode node = all.get(kills % all.size());
+            carts.awaitItems(ITEMS_OF_A_PHASE);
+            carts.budget().fault(node.id() + " is killed");
+            nodes.disturb("kill", node);
+            carts.awaitItems(ITEMS_OF_A_PHASE);
+            carts.budget().phase(node.id() + " starts");
+            waitsForANode = true;
+            nodes.disturb("start", node);
+            waitsForANode = false;
         }
     }
 }

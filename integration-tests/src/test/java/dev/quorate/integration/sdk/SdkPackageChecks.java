@@ -2,12 +2,12 @@ package dev.quorate.integration.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
@@ -77,11 +77,8 @@ abstract class SdkPackageChecks {
                 .as("the language and its registry")
                 .isNotNull();
         // The program has the SDK's default timeout, which a stall can use up. Adding the book again changes nothing.
-        Ended ended = Sdk.run(recipe.launch(), work, work.resolve("shop"));
-        if (isStarved(ended)) {
-            ended = await().pollInSameThread()
-                    .until(() -> Sdk.run(recipe.launch(), work, work.resolve("shop")), again -> !isStarved(again));
-        }
+        Ended ended = Repetitions.until(
+                "the program", () -> Sdk.run(recipe.launch(), work, work.resolve("shop")), run -> !isStarved(run));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         assertThat(ended.out().strip().lines()).last().asString().contains("book");
     }

@@ -1,16 +1,19 @@
 package dev.quorate.integration.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.load.Budget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +38,13 @@ final class SharedCarts {
     private final AtomicInteger counted = new AtomicInteger();
     private final AtomicInteger perhapsCounted = new AtomicInteger();
 
-    static void connect(SdkDriver driver, Cluster cluster) {
+    private final Budget budget = new Budget("shared carts");
+    private final Map<SdkDriver, Program> programs = new ConcurrentHashMap<>();
+
+    private record Program(String name, AtomicInteger acknowledged) {}
+
+    void connect(String name, SdkDriver driver, Cluster cluster) {
+        programs.put(driver, new Program(name, new AtomicInteger()));
         ask(driver, "connect", "seeds: ['" + cluster.seeds().replace(",", "', '") + "']");
     }
 
@@ -48,6 +57,7 @@ final class SharedCarts {
             return;
         }
         added.add(cart + " " + item);
+        programs.get(driver).acknowledged.incrementAndGet();
         List<JsonElement> content = result.getAsJsonArray("value").asList();
         String other = content.get(random.nextInt(content.size())).getAsString();
         if (random.nextInt(ITEMS_OF_A_FULL_CART) < content.size()
@@ -64,6 +74,11 @@ final class SharedCarts {
 
     private JsonObject update(SdkDriver driver, String key, String change) {
         JsonObject result = ask(driver, "update", "key: '" + key + "', " + change);
+        String name = programs.get(driver).name;
+        Repeats.chargeRepeated(result, budget, name);
+        if (result.has("error")) {
+            budget.chargeAndBackOff(name, result);
+        }
         // A write of siblings stays at its node, so its outcome is unknown if that is killed.
         if (Situation.Line.hasUnknownOutcome(result)) {
             unknown.incrementAndGet();
@@ -73,8 +88,17 @@ final class SharedCarts {
         return result;
     }
 
-    int changes() {
-        return items.get();
+    Budget budget() {
+        return budget;
+    }
+
+    /** Waits until each program has added so many more items. */
+    void awaitItems(int more) {
+        Map<Program, Integer> goals = programs.values().stream()
+                .collect(Collectors.toMap(program -> program, program -> program.acknowledged.get() + more));
+        goals.forEach((program, goal) -> await("items of " + program.name)
+                .until(() -> program.acknowledged.get() >= goal || budget.isExceeded()));
+        budget.check();
     }
 
     /** Call when no change is under way, and all nodes are up. */

@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.Script;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
 import dev.quorate.integration.process.PassingFailures;
+import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.QuorateClient;
@@ -60,7 +61,8 @@ public final class Securing {
             cluster.configure(
                     node.number(),
                     cluster.plan().withSettings("loops: " + (1 + node.number()) + "\ntls: {ca: ca.pem}\n"));
-            cluster.restartInThisJvm(node);
+            node.moveIntoThisJvm();
+            trial.restart(node, Programs.THIS_RELEASE);
             node.askedWith(folder.resolve("ca.pem"));
             trial.goOnFor(OPERATIONS);
         }

@@ -10,6 +10,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.Filling;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.ProductionNodes;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
@@ -117,6 +118,7 @@ final class CollectionSoakIT {
                         cluster.sum(REFUSED));
             }
         }
+        Budget.judgeShare(TEST, load.failed(), load.deleted() + load.failed());
         double perMinute = (double) load.deleted() / minutesSince(beganNanos);
         System.out.printf(
                 "%s: %,.0f of %,d deletes a second; at most %,.0f tombstones, which are the deletes of %.0f min%n",

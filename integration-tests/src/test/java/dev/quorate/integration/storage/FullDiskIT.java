@@ -4,6 +4,7 @@ import static dev.quorate.integration.cluster.Polls.sparingly;
 import static dev.quorate.integration.process.Complaints.assertComplains;
 import static dev.quorate.integration.process.Complaints.complaint;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -232,7 +233,9 @@ final class FullDiskIT {
         return complaint(() -> {
                     for (int puts = 0; puts < 4000; puts++) {
                         String key = "key" + keys.nextInt();
-                        Starvation.outlast(() -> bucket.put(key, large));
+                        await().pollInSameThread()
+                                .ignoreExceptionsMatching(Starvation::explains)
+                                .until(() -> bucket.put(key, large), answer -> true);
                     }
                 })
                 .reason();

@@ -102,7 +102,7 @@ final class LifecycleIT {
             long before = load.deleted();
             await().until(() -> load.deleted() >= before + 100);
             System.out.printf("%s: a new bucket was usable on all nodes after %.2f s; load: %s%n", TEST, seconds, load);
-            assertThat(load.unexplainedFailures()).isEmpty();
+            load.judge();
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.quorate.integration.storage;
 
 import dev.quorate.integration.cluster.Cluster;
-import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.SteadyRate;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.sdk.Bucket;
@@ -23,10 +22,8 @@ final class SteadyDeletes implements AutoCloseable {
     private final AtomicLong deleted = new AtomicLong();
 
     SteadyDeletes(Cluster cluster, int perSecond, int mostInFlight) {
-        client = QuorateClient.builder()
-                .seeds(cluster.seeds())
-                .requestTimeout(Trial.TIMEOUT)
-                .build();
+        // With five attempts, a stall of a second would fail all that are in flight.
+        client = cluster.patientBuilder().requestTimeout(Trial.TIMEOUT).build();
         bucket = client.bucket("default", Codec.utf8());
         operations = new SteadyRate(second -> perSecond, mostInFlight, this::writeAndDelete);
         operations.start();
@@ -48,11 +45,8 @@ final class SteadyDeletes implements AutoCloseable {
         return operations.failures().size();
     }
 
-    /** The failures that a busy machine does not explain. */
-    List<Throwable> unexplainedFailures() {
-        return operations.failures().stream()
-                .filter(failure -> !Starvation.explains(failure))
-                .toList();
+    void judge() {
+        operations.judge("the steady deletes");
     }
 
     @Override

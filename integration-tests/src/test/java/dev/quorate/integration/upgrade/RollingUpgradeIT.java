@@ -11,6 +11,7 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.Kvctl;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -18,9 +19,12 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Load;
+import dev.quorate.integration.load.Repetitions;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.load.TypedWrites;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Orphans;
@@ -36,6 +40,10 @@ import dev.quorate.proto.admin.v1.CreateBucketRequest;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
@@ -74,22 +82,30 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a busy machine may fail a request. */
+/** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a stall may fail a request, and only a few. */
+@Alone
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class RollingUpgradeIT {
     private static final int OPERATIONS = 300;
     private static final Duration POLL = Duration.ofMillis(250);
     private static final int UNTOUCHED_KEYS = 100;
+
+    /** A fault that hits a third of all keys misses so many once in 3,000 times. */
+    private static final int KEYS_AT_ONE_NODE = 20;
+
     private static final ReadOptions LOCAL = ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);
 
     private static final WriteOptions EXPIRING = WriteOptions.DEFAULT.withExpireAfter(Duration.ofHours(1));
 
-    @TempDir
-    private Path folder;
+    private final Path folder;
 
     private final List<String> countingKeys =
             IntStream.range(0, 30).mapToObj(key -> "key" + key).collect(Collectors.toCollection(ArrayList::new));
+
+    RollingUpgradeIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
 
     /** The cluster has TLS, a user and two event loops on each node. */
     @Test
@@ -147,8 +163,9 @@ final class RollingUpgradeIT {
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(previous));
         try (Trial trial = Trial.start("upgrade from the release without shares", cluster, 4);
-                QuorateClient client = cluster.client();
-                TypedWrites typed = TypedWrites.start(cluster, client)) {
+                QuorateClient client = cluster.client()) {
+            TypedWrites.createBuckets(cluster);
+            trial.useEveryType();
             assertThat(cluster.node(1).metric("loops")).isEqualTo(2);
             Bucket<byte[]> numbers = client.bucket("linearizable");
             for (int number = 1; number <= 3; number++) {
@@ -172,7 +189,6 @@ final class RollingUpgradeIT {
             assertThat(cluster.node(1).cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             assertEachKeyCountsTo(5, numbers);
             trial.endLoad();
-            typed.judge();
             trial.awaitEqual();
             trial.judge();
         }
@@ -190,20 +206,20 @@ final class RollingUpgradeIT {
         cluster.nodes().forEach(node -> node.install(previous));
         try (Trial trial = Trial.start("upgrade from the previous release", cluster, 2);
                 QuorateClient client = cluster.client();
-                TypedWrites typed = TypedWrites.start(cluster, client);
-                GatewayWrites redis = new GatewayWrites(cluster, folder)) {
+                GatewayWrites redis = new GatewayWrites(trial, folder)) {
+            TypedWrites.createBuckets(cluster);
+            trial.useEveryType();
             assertThat(cluster.nodes())
                     .allSatisfy(node -> assertThat(node.metric("loops")).isEqualTo(2));
             redis.start(previousKvctl);
+            trial.alsoServe(redis::awaitAWrite);
             Map<String, String> untouched = writeOnce(client, "before the upgrade");
             for (ClusterNode node : cluster.nodes()) {
                 replace(trial, node, Programs.THIS_RELEASE, node.number() == 2);
-                redis.awaitAWrite();
             }
 
             ClusterNode back = cluster.node(3);
             goBack(trial, back, previous);
-            redis.awaitAWrite();
             untouched.putAll(writeOnce(client, "with both releases"));
             assertRefusesTheUpgrade(cluster, back);
             replace(trial, back, Programs.THIS_RELEASE);
@@ -216,7 +232,6 @@ final class RollingUpgradeIT {
             trial.goOnFor(OPERATIONS);
             trial.endLoad();
             redis.judge();
-            typed.judge();
             trial.awaitEqual();
             trial.judge();
             awaitEveryReplicaHolds(cluster, untouched);
@@ -225,11 +240,13 @@ final class RollingUpgradeIT {
 
     /** A key drops out if a starved node leaves the outcome of its increment unknown. */
     private void assertEachKeyCountsTo(long expected, Bucket<byte[]> numbers) {
+        int before = countingKeys.size();
         countingKeys.removeIf(key -> {
             Optional<Long> answer = Starvation.answerOf(numbers.incrementAsync(key, 1));
             answer.ifPresent(number -> assertThat(number).as(key).isEqualTo(expected));
             return answer.isEmpty();
         });
+        Budget.judgeCount("increments without an answer", before - countingKeys.size(), Budget.FAILURES);
         assertThat(countingKeys).isNotEmpty();
     }
 
@@ -266,7 +283,7 @@ final class RollingUpgradeIT {
             trial.goOnFor(OPERATIONS);
 
             trial.phase("the former release is refused");
-            isRefused(cluster, back, former);
+            isRefused(trial, back, former);
 
             new Securing(trial, folder).run(client);
             trial.endLoad();
@@ -309,9 +326,7 @@ final class RollingUpgradeIT {
 
     /** The client has been running since before the upgrade. */
     private static void assertServesTypes(Cluster cluster, QuorateClient client) {
-        for (String type : List.of("latest", "linearizable", "counter", "set")) {
-            cluster.createBucket(type, "--type", type);
-        }
+        TypedWrites.createBuckets(cluster);
         Starvation.outlast(() -> client.bucket("latest").put("k", new byte[] {7}));
         Starvation.outlast(() -> {
             client.bucket("set").add("k", "item");
@@ -326,9 +341,8 @@ final class RollingUpgradeIT {
     /** An increment without an answer may have been applied, so the next one takes another key. */
     private static long incrementANewKey(Bucket<byte[]> bucket, long amount) {
         AtomicInteger keys = new AtomicInteger();
-        return await("the answer to an increment")
-                .pollInSameThread()
-                .until(
+        return Repetitions.until(
+                        "an increment",
                         () -> Starvation.answerOf(bucket.incrementAsync("k" + keys.incrementAndGet(), amount)),
                         Optional::isPresent)
                 .orElseThrow();
@@ -369,10 +383,18 @@ final class RollingUpgradeIT {
 
     /** That SDK makes only five attempts, which a starved node can all refuse. It also refuses earlier SDKs while it limps. */
     private static JsonObject outlast(DriverProcess driver, JsonObject step) {
-        return Polls.sparingly("the answer to " + step).pollInSameThread().until(() -> driver.perform(step), result -> {
-            String reason = result.has("error") ? result.get("error").getAsString() : "";
-            return !Starvation.explainsReason(reason) && !reason.equals("NODE_DRAINING");
-        });
+        return Repetitions.until(
+                step.toString(),
+                () -> Polls.sparingly("no node limps")
+                        .pollInSameThread()
+                        .until(
+                                () -> driver.perform(step),
+                                result -> !reasonOf(result).equals("NODE_DRAINING")),
+                result -> !Starvation.explainsReason(reasonOf(result)));
+    }
+
+    private static String reasonOf(JsonObject result) {
+        return result.has("error") ? result.get("error").getAsString() : "";
     }
 
     private static JsonObject step(String op, String key) {
@@ -397,8 +419,27 @@ final class RollingUpgradeIT {
         } else {
             node.moveIntoThisJvm();
         }
-        trial.cluster().restartWith(node, release);
+        trial.restart(node, release);
         trial.goOnFor(OPERATIONS);
+        assertServesAlone(node);
+    }
+
+    /** An SDK hides the refusals of one node by going on to another. A client with plain stubs cannot. */
+    private static void assertServesAlone(ClusterNode node) {
+        for (int number = 0; number < KEYS_AT_ONE_NODE; number++) {
+            ByteString key = ByteString.copyFromUtf8("at " + node.id() + " " + number);
+            GetResponse found = Repetitions.despite(
+                    "a put and a get at " + node.id(),
+                    () -> node.askClientPort(channel -> {
+                        var kv = KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Trial.TIMEOUT);
+                        kv.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
+                        return kv.get(GetRequest.newBuilder().setKey(key).build());
+                    }),
+                    Starvation::explains);
+            assertThat(found.getSiblingsList())
+                    .extracting(sibling -> sibling.getValue())
+                    .containsOnly(key);
+        }
     }
 
     /** The former release has to read a ring that this one stored, and each has to accept one of the other. */
@@ -425,7 +466,8 @@ final class RollingUpgradeIT {
     }
 
     /** It does not start on its own data, and the others refuse it on an empty disk. Neither attempt harms the data. */
-    private static void isRefused(Cluster cluster, ClusterNode node, String former) throws Exception {
+    private static void isRefused(Trial trial, ClusterNode node, String former) throws Exception {
+        Cluster cluster = trial.cluster();
         node.stop();
         node.moveIntoAProcess();
         node.install(former);
@@ -443,6 +485,7 @@ final class RollingUpgradeIT {
                 .untilAsserted(() -> assertThat(node.logText().substring(logged))
                         .contains("level " + Feature.LATEST_LEVEL, "install"));
         assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();
+        trial.serve();
         node.kill();
 
         cluster.configure(node.number(), plan);
@@ -461,6 +504,7 @@ final class RollingUpgradeIT {
         private static final long PAUSE_MILLIS = 200;
 
         private final Cluster cluster;
+        private final Budget budget;
         private final Path folder;
         private final int formerPort = FreePorts.next();
         private final int presentPort = FreePorts.next();
@@ -471,8 +515,9 @@ final class RollingUpgradeIT {
         private Process former;
         private Thread present;
 
-        GatewayWrites(Cluster cluster, Path folder) {
-            this.cluster = cluster;
+        GatewayWrites(Trial trial, Path folder) {
+            this.cluster = trial.cluster();
+            this.budget = trial.budget();
             this.folder = folder;
         }
 
@@ -585,7 +630,9 @@ final class RollingUpgradeIT {
         /** Waits for two, since the first may have begun before this call. */
         void awaitAWrite() {
             int enough = written.size() + 2;
-            await("a write through the gateway").until(() -> written.size() >= enough || writer.isDone());
+            await("a write through the gateway")
+                    .until(() -> written.size() >= enough || writer.isDone() || budget.isExceeded());
+            budget.check();
             if (writer.isDone()) {
                 assertThatCode(writer::get).doesNotThrowAnyException();
             }
@@ -599,6 +646,7 @@ final class RollingUpgradeIT {
                     written.add(key);
                 } catch (JedisDataException refused) {
                     assertThat(refused.getMessage()).matches(PASSING);
+                    budget.chargeAndBackOff("the Redis client", refused);
                 }
                 Thread.sleep(PAUSE_MILLIS);
             }
@@ -619,11 +667,10 @@ final class RollingUpgradeIT {
         }
 
         private static String read(Jedis redis, String key) {
-            return await("a read of " + key)
-                    .pollInSameThread()
-                    .ignoreExceptionsMatching(
-                            refused -> String.valueOf(refused.getMessage()).matches(PASSING))
-                    .until(() -> String.valueOf(redis.get(key)), value -> true);
+            return Repetitions.despite(
+                    "a read of " + key,
+                    () -> redis.get(key),
+                    refused -> String.valueOf(refused.getMessage()).matches(PASSING));
         }
 
         @Override
