@@ -200,8 +200,8 @@ final class LinkedClustersIT {
                             .mapToInt(period -> period.failures().size())
                             .sum()
                     + unanswered;
-            // One stall can leave each record unanswered once. More would be a storm of resends.
-            Budget.judgeCount("records without an answer after the cut", unanswered, waitingAtCut + (long) changed);
+            // Without a cap, a storm of resends would excuse itself.
+            Budget.judgeCount("records without an answer after the cut", unanswered, (long) changed / 5);
             // Of a short cut, much passes before the nodes notice it and stop sending.
             assertThat((sent - (FULL ? sentAtCut : sentAtHeal) - excused) / changed)
                     .isLessThanOrEqualTo(1.2);

@@ -168,8 +168,14 @@ public final class Load implements AutoCloseable {
      * explains it. Fails as soon as a client has exceeded its budget.
      */
     public void serveAll(String when) {
+        serveAll(when, () -> {});
+    }
+
+    /** @param meanwhile waits for other clients */
+    void serveAll(String when, Runnable meanwhile) {
         working.forEach(Client::demandService);
         pace.wake();
+        meanwhile.run();
         for (Client client : working) {
             await(client.name + " is served: " + when)
                     .untilAsserted(() -> assertThat(client.isServed() || hasFailed())

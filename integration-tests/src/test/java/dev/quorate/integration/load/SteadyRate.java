@@ -1,6 +1,5 @@
 package dev.quorate.integration.load;
 
-import dev.quorate.integration.sdk.JavaDriver.Step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

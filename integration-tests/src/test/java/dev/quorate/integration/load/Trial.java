@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *   <li>The history is correct, as judged by the checker of the simulation: no acknowledged write is lost, and no wrong value is returned.
  *   <li>Outside of faults, no request fails but by {@link Starvation}.
  *   <li>Every client is served in every phase. A phase ends only then, see {@link #serve}.
- *   <li>No client has more failures than its {@link Budget} allows, during a fault either.
+ *   <li>No client has more failures than its {@link Budget} allows, even during a fault.
  * </ul>
  *
  * The exact number of requests that a fault fails is checked on virtual time.
@@ -122,13 +122,12 @@ public final class Trial implements AutoCloseable {
     /** Adds {@link TypedWrites} to the clients. Their buckets must exist. */
     public void useEveryType() {
         typed = Optional.of(TypedWrites.start(cluster, budget, typedFailures::add));
+        alsoServe(typed.get()::awaitRound);
     }
 
     /** Waits until every client is served in the present state of the cluster. A fault must last until then, or a long timeout would hide a missing failover. */
     public void serve() {
-        typed.ifPresent(TypedWrites::awaitRound);
-        demands.forEach(Runnable::run);
-        load.serveAll(what);
+        load.serveAll(what, () -> demands.forEach(Runnable::run));
     }
 
     /** Restarts a node in good order with that release. It stays down until every client is served without it. */

@@ -11,6 +11,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.Sibling;
+import dev.quorate.sdk.WriteOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -88,12 +89,21 @@ public final class TypedWrites implements AutoCloseable {
         }
     }
 
-    private Void writeUntilStopped() throws InterruptedException {
+    /** The first linearizable write of a new process loads much code, so it gets a long timeout. */
+    private void warmUp() {
         Starvation.outlast(() -> client.bucket(SIBLINGS).get("absent"));
         await("the client knows the ring")
                 .until(() -> round.stream()
                         .noneMatch(
                                 step -> client.bucket(step.bucket).owners("any").isEmpty()));
+        Bucket<String> bucket = client.bucket("linearizable", Codec.utf8());
+        WriteOptions patient = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
+        cluster.nodes()
+                .forEach(node -> Starvation.outlast(() -> bucket.put(newKeyAt(node.id(), bucket), "warm", patient)));
+    }
+
+    private Void writeUntilStopped() throws InterruptedException {
+        warmUp();
         for (int done = 0; !stopped; steps = ++done) {
             Step step = round.get(done % round.size());
             String what = "a call in the bucket " + step.bucket + " whose first owner is " + step.owner;

@@ -14,6 +14,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
@@ -224,14 +225,16 @@ final class RedisGatewayIT {
     private void countThroughARollingRestart() throws Exception {
         Set<Long> counts = ConcurrentHashMap.newKeySet();
         AtomicLong unknown = new AtomicLong();
+        Budget budget = new Budget("counting through a restart");
         AtomicBoolean running = new AtomicBoolean(true);
         List<CompletableFuture<Void>> clients = Stream.of(plain, plain, secure, secure)
                 .map(gateway -> CompletableFuture.runAsync(
-                        () -> count(gateway, counts, unknown, running), task -> new Thread(task).start()))
+                        () -> count(gateway, counts, unknown, budget, running), task -> new Thread(task).start()))
                 .toList();
         try {
             for (ClusterNode node : cluster.nodes()) {
                 awaitMore(counts, clients);
+                budget.phase(node.id() + " restarts");
                 assertThat(node.stop()).isZero();
                 awaitMore(counts, clients);
                 node.start();
@@ -241,6 +244,7 @@ final class RedisGatewayIT {
             running.set(false);
         }
         clients.forEach(CompletableFuture::join);
+        budget.judge();
         try (Jedis redis = connect(plain)) {
             String last = await().ignoreExceptionsInstanceOf(JedisDataException.class)
                     .until(() -> redis.get("count"), Objects::nonNull);
@@ -254,7 +258,7 @@ final class RedisGatewayIT {
         await().until(() -> counts.size() >= goal || clients.stream().anyMatch(CompletableFuture::isDone));
     }
 
-    private void count(Running gateway, Set<Long> counts, AtomicLong unknown, AtomicBoolean running) {
+    private void count(Running gateway, Set<Long> counts, AtomicLong unknown, Budget budget, AtomicBoolean running) {
         try (Jedis redis = connect(gateway)) {
             while (running.get()) {
                 LockSupport.parkNanos(BETWEEN_COUNTS.toNanos());
@@ -266,6 +270,7 @@ final class RedisGatewayIT {
                 } catch (JedisDataException refused) {
                     assertThat(refused.getMessage()).containsPattern("^(TRYAGAIN|ERR outcome unknown)");
                     unknown.addAndGet(refused.getMessage().startsWith("ERR") ? 1 : 0);
+                    budget.chargeAndBackOff(Thread.currentThread().getName(), refused);
                 }
             }
         }

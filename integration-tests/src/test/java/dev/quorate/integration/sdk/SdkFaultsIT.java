@@ -1,6 +1,5 @@
 package dev.quorate.integration.sdk;
 
-import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All SDKs go on while the processes of nodes are slowed down, paused, cut off and killed. The last situation replaces a node, so the tests have an order. */
-@Alone
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -28,11 +28,12 @@ final class PlantedRefusalsIT {
                 .hasMessageContaining("another release");
     }
 
-    /** From the second new node on, the former one finds no quorum for these keys. */
+    /** As soon as a second node is down or new, the former one finds no quorum for these keys. */
     @Test
     @WithMistakes
     void nodesThatRefuseTheirPeersFailTheUpgrade(@TempDir Path folder) {
-        assertThat(failureWith("REFUSES_PEERS_BESIDE_ANOTHER_RELEASE", folder)).hasMessageContaining("replicas");
+        assertThat(failureWith("REFUSES_PEERS_BESIDE_ANOTHER_RELEASE", folder))
+                .hasMessageFindingMatch("replicas|no result within");
     }
 
     private static Throwable failureWith(String mistake, Path folder) {
