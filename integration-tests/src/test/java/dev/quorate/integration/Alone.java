@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * For the few classes that count failed calls with short timeouts or at a fixed rate. With {@code -Pfull} they run one at a time, after the others, so that no
+ * For the few classes that count failed calls with the SDK's default timeout or in benchmarks. With {@code -Pfull} they run one at a time, after the others, so that no
  * neighbour uses up their budgets.
  */
 @Tag("alone")

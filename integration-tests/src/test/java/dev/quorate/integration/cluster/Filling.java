@@ -55,7 +55,11 @@ public final class Filling {
             }
             room.acquireUninterruptibly(MOST_IN_FLIGHT);
             assertThat(failures.values()).as("failures of writes").allMatch(Starvation::explains);
-            Budget.judgeShare(test + ", the filling", failures.size(), keys.size());
+            // One stall fails all writes in flight together.
+            Budget.judgeCount(
+                    test + ", failed writes of the filling",
+                    failures.size(),
+                    Math.max(MOST_IN_FLIGHT, keys.size() / 100));
             failures.keySet().forEach(key -> Starvation.outlast(() -> bucket.put(key, value, PATIENT)));
         }
         System.out.printf(

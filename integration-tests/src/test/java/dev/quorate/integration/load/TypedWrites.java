@@ -107,7 +107,7 @@ public final class TypedWrites implements AutoCloseable {
         for (int done = 0; !stopped; steps = ++done) {
             Step step = round.get(done % round.size());
             String what = "a call in the bucket " + step.bucket + " whose first owner is " + step.owner;
-            written.add(Repetitions.despite(what, () -> attempt(step, what), QuorateException.class::isInstance));
+            Repetitions.despite(what, () -> attempt(step, what), QuorateException.class::isInstance);
             if (done >= demandedSteps) {
                 Thread.sleep(PAUSE_MILLIS);
             }
@@ -126,6 +126,7 @@ public final class TypedWrites implements AutoCloseable {
                 default -> bucket.put(key, key);
             }
             Written write = new Written(step.bucket, key);
+            written.add(write);
             assertHolds(client, write);
             return write;
         } catch (QuorateException failure) {

@@ -421,11 +421,11 @@ final class RollingUpgradeIT {
         }
         trial.restart(node, release);
         trial.goOnFor(OPERATIONS);
-        assertServesAlone(node);
+        assertServesAlone(node, trial.budget());
     }
 
     /** An SDK hides the refusals of one node by going on to another. A client with plain stubs cannot. */
-    private static void assertServesAlone(ClusterNode node) {
+    private static void assertServesAlone(ClusterNode node, Budget budget) {
         for (int number = 0; number < KEYS_AT_ONE_NODE; number++) {
             ByteString key = ByteString.copyFromUtf8("at " + node.id() + " " + number);
             GetResponse found = Repetitions.despite(
@@ -435,7 +435,11 @@ final class RollingUpgradeIT {
                         kv.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
                         return kv.get(GetRequest.newBuilder().setKey(key).build());
                     }),
-                    Starvation::explains);
+                    failure -> {
+                        budget.charge("the client with stubs", failure);
+                        return Starvation.explains(failure);
+                    });
+            budget.check();
             assertThat(found.getSiblingsList())
                     .extracting(sibling -> sibling.getValue())
                     .containsOnly(key);
