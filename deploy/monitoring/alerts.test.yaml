@@ -384,6 +384,37 @@ tests:
             exp_annotations:
               summary: The time of a linked cluster differs from this one's by over two seconds.
               next: kvctl link status
+  # From the third minute on, rescued writes wait, machines are missing, and two more are down.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_rescued_keys{job="quorate", instance="a"}', values: 0x2 2x20}
+      - {series: 'quorate_members_lost{job="quorate", instance="a"}', values: 0x2 2x20}
+      - {series: 'quorate_members_down_together{job="quorate", instance="a"}', values: 0x2 2x20}
+    alert_rule_test:
+      - {alertname: QuorateRescuedWrites, eval_time: 7m}
+      - alertname: QuorateRescuedWrites
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: A node has acknowledged writes that only its former disk had. They wait until you apply or discard them.
+              next: kvctl rescue ls
+      - {alertname: QuorateClusterShrunk, eval_time: 7m}
+      - alertname: QuorateClusterShrunk
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The cluster has replaced a dead node, and no machine has joined in its place.
+              next: kvctl cluster status
+      - {alertname: QuorateReplacementBlocked, eval_time: 17m}
+      - alertname: QuorateReplacementBlocked
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: Several nodes are down, so the cluster replaces none of them.
+              next: kvctl cluster status
   # A node is overdue from the third minute on, and becomes vacant in the twentieth.
   - interval: 1m
     input_series:

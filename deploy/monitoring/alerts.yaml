@@ -33,6 +33,27 @@ groups:
         annotations:
           summary: The cluster has given up the disk of a node. Its keys lack a replica until its machine, or a new one, starts.
           next: kvctl cluster status
+      - alert: QuorateRescuedWrites
+        expr: max by (job) (quorate_rescued_keys) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A node has acknowledged writes that only its former disk had. They wait until you apply or discard them.
+          next: kvctl rescue ls
+      - alert: QuorateClusterShrunk
+        expr: max by (job) (quorate_members_lost) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has replaced a dead node, and no machine has joined in its place.
+          next: kvctl cluster status
+      - alert: QuorateReplacementBlocked
+        expr: max by (job) (quorate_members_down_together) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: Several nodes are down, so the cluster replaces none of them.
+          next: kvctl cluster status
       - alert: QuorateOperationsFail
         expr: >-
           sum by (job) (rate(quorate_client_unavailable_total[2m]))

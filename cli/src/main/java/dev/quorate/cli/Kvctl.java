@@ -30,6 +30,7 @@ import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.node.NodeGroup;
 import dev.quorate.cli.redis.RedisCommand;
 import dev.quorate.cli.repair.RepairGroup;
+import dev.quorate.cli.repair.RescueGroup;
 import dev.quorate.cli.snapshot.SnapshotGroup;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -86,6 +87,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ClusterGroup.class,
             LinkGroup.class,
             RepairGroup.class,
+            RescueGroup.class,
             HintsGroup.class,
             PingCommand.class
         },

@@ -56,13 +56,13 @@ class BucketCommandsTest {
                 + " --blind-writes overwrite-seen --read-repair blocking --ttl 90m --longest-life 30d -o json");
 
         assertThat(created)
-                .isEqualTo(
-                        new Run(
-                                0,
-                                "{\"name\":\"s\",\"id\":9,\"n\":2,\"r\":1,\"w\":2,\"readMode\":\"sloppy\",\"writeMode\":\"strict\","
-                                        + "\"blindWrites\":\"overwrite-seen\",\"readRepair\":\"blocking\",\"ttlSeconds\":5400,"
-                                        + "\"longestLifeSeconds\":2592000,\"compressed\":false,\"type\":\"siblings\"}\n",
-                                "warning: s has N=2, and survives fewer failures than the cluster's 3 replicas allow. To raise it: kvctl bucket set s --n 3\n"));
+                .isEqualTo(new Run(
+                        0,
+                        "{\"name\":\"s\",\"id\":9,\"n\":2,\"r\":1,\"w\":2,\"readMode\":\"sloppy\",\"writeMode\":\"strict\","
+                                + "\"blindWrites\":\"overwrite-seen\",\"readRepair\":\"blocking\",\"ttlSeconds\":5400,"
+                                + "\"longestLifeSeconds\":2592000,\"compressed\":false,\"type\":\"siblings\"}\n",
+                        "warning: s has N=2, and survives fewer failures than the cluster's 3 replicas allow. To raise it: kvctl bucket set s --n 3\n"
+                                + withoutReplacements("s has R=1 and W=2")));
         assertThat(kvctl("bucket ls").out()).isEqualTo("""
                 NAME     ID  N  R  W  READS   WRITES  BLIND WRITES    READ REPAIR  TTL  MAXIMUM TTL  TYPE
                 carts    2   3  2  2  strict  sloppy  overwrite-seen  async        -    -            siblings
@@ -137,7 +137,7 @@ class BucketCommandsTest {
                           kvctl bucket set carts --r 1
                         """);
         assertThat(kvctl("bucket set carts --r 2 --w 3").err()).isEmpty();
-        assertThat(kvctl("bucket set carts --r 1").err()).isEmpty();
+        assertThat(kvctl("bucket set carts --r 1").err()).isEqualTo(withoutReplacements("carts has R=1 and W=3"));
         assertThat(kvctl("bucket set carts --w 2").err()).contains("from now on: R=1 plus W=2");
     }
 
@@ -254,5 +254,10 @@ class BucketCommandsTest {
             assertThat(old.values("default", "bob")).containsExactly("pen");
             assertThat(old.values("default", "session")).isEmpty();
         }
+    }
+
+    private static String withoutReplacements(String quorums) {
+        return "warning: while " + quorums
+                + ", the cluster replaces no dead node by itself. To avoid that, give the bucket R and W of 2 or more, and ask for the consistency 'one' in its requests\n";
     }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Controller {
     private final ScaledCluster cluster;
     private final Machines machines;
+    private final SoleWrites soleWrites;
     private final Settings settings;
     private final Supplier<Instant> clock;
     private final Consumer<Event> log;
@@ -52,6 +54,7 @@ final class Controller {
     Controller(
             ScaledCluster cluster, Machines machines, Settings settings, Supplier<Instant> clock, Consumer<Event> log) {
         this.cluster = cluster;
+        this.soleWrites = new SoleWrites(cluster);
         this.machines = machines;
         this.settings = settings;
         this.clock = clock;
@@ -120,6 +123,11 @@ final class Controller {
             report(Event.Kind.WAITS, machine.name() + " stays: a node has joined from it meanwhile");
             return false;
         }
+        Optional<String> objection = soleWrites.objectionToRelease(again, machine);
+        if (objection.isPresent()) {
+            report(Event.Kind.WAITS, machine.name() + " stays: " + objection.get());
+            return false;
+        }
         machines.release(machine);
         memory = memory.released(machine);
         failed(release.failed() ? 1 : 0);
@@ -129,7 +137,9 @@ final class Controller {
 
     private boolean commit(Look look, Action.Commit commit) {
         GetPlanResponse plan = cluster.plan(commit.changes());
-        String objection = PlanCheck.objection(look, commit.changes(), plan).orElse(null);
+        String objection = PlanCheck.objection(look, commit.changes(), plan)
+                .or(() -> soleWrites.objectionToLeaves(look, commit.changes()))
+                .orElse(null);
         if (objection == null && !stillHeard(commit)) {
             objection = "a node that should get slots has fallen silent";
         }

@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -86,6 +87,15 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
     @Override
     public List<String> lostKeys() {
         return new LostKeysNotice(admin()).current();
+    }
+
+    @Override
+    public Optional<GetClusterResponse> viewOf(Member member) {
+        try {
+            return Optional.of(admin().callAt(member.getAdminAddress(), Stubs::getCluster));
+        } catch (CommandFailure silent) {
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -4,8 +4,10 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.StagedChange;
 import java.util.List;
+import java.util.Optional;
 
 /** What the controller needs of a cluster. Methods throw {@link CommandFailure}. */
 interface ScaledCluster {
@@ -16,6 +18,9 @@ interface ScaledCluster {
 
     /** A warning with the cure for each member whose lost keys keep slots from moving. */
     List<String> lostKeys();
+
+    /** What the node at the address of that member says, even if it was removed; empty if none answers. */
+    Optional<GetClusterResponse> viewOf(Member member);
 
     GetPlanResponse plan(List<StagedChange> changes);
 

@@ -72,6 +72,9 @@ final class BucketSetCommand extends StageReplicasCommand {
             before = BucketChanges.named(admin, name);
             confirmShorterFeed(before.getSettings(), changes);
             after = BucketChanges.update(admin, name, changes);
+            if (changes.hasR() || changes.hasW()) {
+                BucketWarnings.ofQuorums(after, admin.topology().getRowWidth()).ifPresent(this::say);
+            }
             if (changes.hasChanges()) {
                 // The next command of a script may ask any node for a cursor.
                 List<String> late =

@@ -9,6 +9,7 @@ import dev.quorate.proto.admin.v1.LinkState;
 import dev.quorate.proto.kv.v1.BucketType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Says where buckets that were just created or filled are less protected than the others. */
 public final class BucketWarnings {
@@ -27,6 +28,7 @@ public final class BucketWarnings {
                                 : ". To raise it: kvctl bucket set " + bucket.getName() + " --n " + replicas));
             }
         }
+        buckets.forEach(bucket -> ofQuorums(bucket, replicas).ifPresent(lines::add));
         try {
             for (Link link : admin.call(Stubs::listLinks).getLinksList()) {
                 buckets.forEach(bucket -> lines.addAll(ofLink(link, bucket)));
@@ -35,6 +37,20 @@ public final class BucketWarnings {
             lines.add("warning: the links could not be checked (" + failure.text() + "): see 'kvctl link status'");
         }
         return lines;
+    }
+
+    /** What the quorums of this bucket cost all others. With fewer than three replicas, a cluster bears no dead node anyway. */
+    static Optional<String> ofQuorums(Bucket bucket, int replicas) {
+        int r = bucket.getSettings().getR();
+        int w = bucket.getSettings().getW();
+        if (replicas < 3 || (r != 1 && w != 1)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "warning: while " + bucket.getName() + " has R=" + r + " and W=" + w
+                        + ", the cluster replaces no dead node by itself"
+                        + (w == 1 ? ", and takes no snapshot while a node is down" : "")
+                        + ". To avoid that, give the bucket R and W of 2 or more, and ask for the consistency 'one' in its requests");
     }
 
     private static List<String> ofLink(Link link, Bucket bucket) {

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
                     + " SHARE is the part of its keys that a node asks clients for: 0 while it limps, and growing for 30 s after that and after a start."
                     + " CLOCK is how far the clock of a node's machine is ahead of the cluster's time. A line names a clock that is off by over a second."
                     + " If deleted data has waited for an hour or more, a line names the node or link"
-                    + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. A warning says when the cluster replaces a node that is down, or why it waits. Exits with 5 if a node cannot be reached, or is vacant."
+                    + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. A warning says when the cluster replaces a node that is down, or why it waits. Exits with 5 if a node cannot be reached, is vacant, or has rescued writes."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
     private static final String VERDICT_PREFIX = "MEMBER_VERDICT_";
@@ -63,7 +63,16 @@ public final class ClusterStatusCommand extends KvctlCommand {
      * @param views how it sees the others; empty when it did not answer
      */
     private record MemberReport(
-            Member member, @Nullable GetNodeStatusResponse status, List<Member> views, String problem) {
+            Member member,
+            @Nullable GetNodeStatusResponse status,
+            List<Member> views,
+            String problem,
+            long rescuedKeys) {
+        /** Of a member that did not answer. */
+        MemberReport(Member member, String problem) {
+            this(member, null, List.of(), problem, 0);
+        }
+
         boolean up() {
             return !takesPart() || (status != null && problem.isEmpty());
         }
@@ -128,7 +137,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                 members.add(
                         ClusterChanges.takesPart(member)
                                 ? status(admin, member, collection, security)
-                                : new MemberReport(member, null, List.of(), ""));
+                                : new MemberReport(member, ""));
             }
         }
         FitnessReport fitness = fitness(members);
@@ -153,6 +162,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.addProperty("level", Levels.of(cluster));
             if (cluster.getProtectionGapsCount() > 0) {
                 json.add("protectionGaps", Json.array(cluster.getProtectionGapsList(), ClusterStatusCommand::gap));
+            }
+            if (cluster.getRemindersCount() > 0) {
+                json.add("reminders", Json.array(cluster.getRemindersList(), ClusterStatusCommand::gap));
             }
             collection.addTo(json);
             json.add("security", security.json());
@@ -198,6 +210,13 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         printLine(line);
                     });
                 }
+                if (entry.rescuedKeys() > 0) {
+                    printLine("");
+                    printLine(entry.member().getId() + " has rescued writes of "
+                            + Quantities.count(entry.rescuedKeys(), "key")
+                            + " from a disk that the cluster gave up. They were acknowledged, and their owners may lack them. Next: "
+                            + options().inSameCluster("kvctl rescue ls"));
+                }
                 NodeClock clock = entry.troubledClock();
                 if (clock != null) {
                     printLine("");
@@ -228,6 +247,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             cluster.getProtectionGapsList()
                     .forEach(gap -> say(
                             "warning: " + gap.getText() + " Next: " + options().inSameCluster(gap.getNext())));
+            cluster.getRemindersList()
+                    .forEach(reminder -> say(
+                            reminder.getText() + " To change that: " + options().inSameCluster(reminder.getNext())));
             collection.lines(options()).forEach(this::say);
             security.lines().forEach(this::say);
             long staged =
@@ -247,7 +269,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
                                 : ": kvctl cluster transfers --watch"));
             }
         }
-        return members.stream().allMatch(MemberReport::up) ? ExitCode.OK : ExitCode.UNAVAILABLE;
+        return members.stream().allMatch(entry -> entry.up() && entry.rescuedKeys() == 0)
+                ? ExitCode.OK
+                : ExitCode.UNAVAILABLE;
     }
 
     private static FitnessReport fitness(List<MemberReport> members) {
@@ -268,6 +292,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
         if (entry.status() != null && entry.status().hasLoss()) {
             return "lost keys, see below";
         }
+        if (entry.rescuedKeys() > 0) {
+            return "rescued writes, see below";
+        }
         if (!entry.storageProblem().isEmpty()) {
             return "storage full, see below";
         }
@@ -287,13 +314,13 @@ public final class ClusterStatusCommand extends KvctlCommand {
     private static MemberReport status(
             AdminConnection admin, Member member, CollectionDelay collection, SecurityReport security) {
         if (member.getVacant()) {
-            return new MemberReport(member, null, List.of(), "the cluster has given up its disk");
+            return new MemberReport(member, "the cluster has given up its disk");
         }
         try {
             GetNodeStatusResponse status = admin.callAt(member.getAdminAddress(), Stubs::getNodeStatus);
             GetClusterResponse seen = admin.callAt(member.getAdminAddress(), Stubs::getCluster);
             if (!member.getReachable() && !seen.getNode().equals(member.getId())) {
-                return new MemberReport(member, null, List.of(), seen.getNode() + " answers at its address");
+                return new MemberReport(member, seen.getNode() + " answers at its address");
             }
             collection.add(seen);
             security.add(member.getId(), admin.callAt(member.getAdminAddress(), SecurityReport::ask));
@@ -309,9 +336,10 @@ public final class ClusterStatusCommand extends KvctlCommand {
                     member.toBuilder().setLevel(level).build(),
                     status,
                     views,
-                    member.getReachable() ? "" : "peers cannot reach it: " + member.getUnreachableBecause());
+                    member.getReachable() ? "" : "peers cannot reach it: " + member.getUnreachableBecause(),
+                    seen.getRescuedKeys());
         } catch (CommandFailure failure) {
-            return new MemberReport(member, null, List.of(), failure.text());
+            return new MemberReport(member, failure.text());
         }
     }
 
@@ -394,6 +422,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
         json.addProperty("slotsArriving", member.getSlotsArriving());
         json.addProperty("slotsLeaving", member.getSlotsLeaving());
         json.addProperty("ringVersion", member.getRingVersion());
+        if (entry.rescuedKeys() > 0) {
+            json.addProperty("rescuedKeys", entry.rescuedKeys());
+        }
         if (member.hasStaged()) {
             json.add("staged", ChangeJson.of(member.getStaged()));
         }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "A node keeps the limit until its restart. 'default' restores the configured one,"
-                    + " transfer.bytesPerSecond. Nodes also slow down by themselves while clients wait. Exits with"
+                    + " transfer.bytesPerSecond. The limit also applies to what a node fetches for a replacement or an empty disk, up to recovery.bytesPerSecond. Nodes also slow down by themselves while clients wait. Exits with"
                     + " 5 if a node does not answer.",
             "",
             "Examples:",

@@ -52,7 +52,8 @@ abstract class DirectChangeCommand extends KvctlCommand {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "NODE",
-                description = "Drop only the change of this node, for example n4. Default: all changes.")
+                description =
+                        "Drop only the change of this node, for example n4. Default: all changes. For a node that the cluster has replaced, stop waiting for its machine.")
         private String node = "";
 
         @Override
@@ -175,6 +176,12 @@ abstract class DirectChangeCommand extends KvctlCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node that is DOWN, for example n3.")
         private String node = "";
 
+        @Option(
+                names = "--unsafe",
+                description =
+                        "Also if other owners are down or still fetch their data. Acknowledged writes that only this disk has are lost.")
+        private boolean unsafe;
+
         @Mixin
         private Confirmation confirmation;
 
@@ -182,11 +189,13 @@ abstract class DirectChangeCommand extends KvctlCommand {
         protected ExitCode run() {
             String id = StageCommand.node(node);
             VacateNodeRequest request =
-                    VacateNodeRequest.newBuilder().setNode(id).build();
+                    VacateNodeRequest.newBuilder().setNode(id).setUnsafe(unsafe).build();
             VacateNodeResponse vacated = AdminConnection.once(options(), admin -> {
                 Levels.requireVacancies(admin.topology(), "a vacant member");
                 confirmation.ask(
-                        terminal(), "The disk of " + id + " is refused from now on, even if another owner fails.");
+                        terminal(),
+                        "The disk of " + id + " is refused from now on, even if another owner fails."
+                                + (unsafe ? " Acknowledged writes that only it has are lost." : ""));
                 return admin.change(stubs -> stubs.cluster().vacateNode(request), "see 'kvctl cluster status'");
             });
             String message = id + " is vacant in ring " + ClusterChanges.ring(vacated.getRingVersion())

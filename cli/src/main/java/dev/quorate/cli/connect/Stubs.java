@@ -20,6 +20,7 @@ import dev.quorate.proto.admin.v1.ListUsersResponse;
 import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
+import dev.quorate.proto.admin.v1.RescueServiceGrpc;
 import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
 import dev.quorate.proto.admin.v1.SnapshotServiceGrpc;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
@@ -64,6 +65,10 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public RepairServiceGrpc.RepairServiceBlockingStub repair() {
         return RepairServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public RescueServiceGrpc.RescueServiceBlockingStub rescue() {
+        return RescueServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
     public LinkServiceGrpc.LinkServiceBlockingStub links() {

@@ -7,6 +7,7 @@ import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,30 @@ class ControllerLawTest {
         world.cluster.wanted.put("rack1", 4);
         world.runFor(Duration.ofMinutes(20));
         assertThat(world.log).anyMatch(line -> line.contains("n1 has lost keys"));
+    }
+
+    @Test
+    void aMachineWithTheOnlyCopyOfWritesStaysUntilAnOperatorHasDecided() {
+        World world = new World(0);
+        world.faulty = false;
+        ModelCluster.Node cutOff = world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_REMOVED);
+        cutOff.view = GetClusterResponse.newBuilder().setHasLoneWrites(true).build();
+        world.runFor(Duration.ofMinutes(20));
+        cutOff.died = world.cluster.now;
+        world.runFor(Duration.ofMinutes(20));
+        assertThat(world.machines)
+                .as("while it is cut off, and while it rescues")
+                .hasSize(4);
+
+        ModelCluster.Node returned = world.cluster.add(cutOff.host, MemberStatus.MEMBER_STATUS_JOINING);
+        returned.view = GetClusterResponse.newBuilder().setRescuedKeys(6).build();
+        world.runFor(Duration.ofMinutes(20));
+        assertThat(world.machines).hasSize(4);
+        assertThat(world.log.toString()).contains("m3 stays: n4 has acknowledged writes", "n5 has rescued writes");
+
+        returned.view = GetClusterResponse.getDefaultInstance();
+        world.runFor(Duration.ofMinutes(5));
+        assertThat(world.machines).hasSize(3);
     }
 
     private static final class Killed extends Error {}

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class ModelCluster implements ScaledCluster {
         String datacenter = "dc1";
         MemberStatus status;
         int slots;
+        GetClusterResponse view = GetClusterResponse.getDefaultInstance();
         Instant started = now;
 
         @Nullable
@@ -143,6 +145,13 @@ final class ModelCluster implements ScaledCluster {
                 .mapToInt(node -> node.is(MemberStatus.MEMBER_STATUS_NORMAL) ? SHARE - node.slots : node.slots)
                 .sum();
         return cluster.setMoves(moves).build();
+    }
+
+    @Override
+    public Optional<GetClusterResponse> viewOf(Member member) {
+        return Optional.of(nodes.get(Look.number(member) - 1))
+                .filter(node -> node.died == null)
+                .map(node -> node.view);
     }
 
     @Override

@@ -16,7 +16,6 @@ import dev.quorate.core.topology.Outlook;
 import dev.quorate.core.topology.ReplacementKeeper;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -28,17 +27,23 @@ public final class Autoscaling {
     private final Shards shards;
     private final ReplacementKeeper replacements;
     private final long beganNanos;
+    private final OwnCondition condition;
     // Null until the node serves at level 5.
     private @Nullable WorkHistory history;
-    private Work.NodeCondition condition = Work.NodeCondition.UNKNOWN;
 
-    private record ShardSample(WorkSample work, Work.NodeCondition condition) {
+    private record ShardSample(WorkSample work, OwnCondition.ShardCondition condition) {
         ShardSample(Shard shard) {
             this(shard.sampleWork(), shard.checkCondition());
         }
     }
 
-    Autoscaling(NodeContext node, Membership membership, Shards shards, ReplacementKeeper replacements) {
+    Autoscaling(
+            NodeContext node,
+            Membership membership,
+            Shards shards,
+            ReplacementKeeper replacements,
+            OwnCondition condition) {
+        this.condition = condition;
         this.replacements = replacements;
         this.node = node;
         this.membership = membership;
@@ -75,8 +80,8 @@ public final class Autoscaling {
                                             .map(ShardSample::work)
                                             .toList()),
                                     node.storage().space());
-                            condition = Collections.max(
-                                    samples.stream().map(ShardSample::condition).toList());
+                            condition.update(
+                                    samples.stream().map(ShardSample::condition).toList(), () -> announce(history));
                             if (WorkHistory.isChanging(node.ring().state())) {
                                 history.unsettle();
                             }
@@ -103,7 +108,7 @@ public final class Autoscaling {
     private void announce(WorkHistory history) {
         Work work = history.work(node.ring().state().scaling());
         if (work != null) {
-            membership.announce(node.ring().state().allows(Feature.VACANCIES) ? work.with(condition) : work);
+            membership.announce(node.ring().state().allows(Feature.VACANCIES) ? condition.addTo(work) : work);
         }
     }
 

@@ -7,8 +7,10 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
+import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.topology.LostMachines;
 import dev.quorate.core.topology.Outlook;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +32,14 @@ public record ProtectionGap(String text, String next) {
         List<ProtectionGap> gaps = new ArrayList<>(ofReplicas(
                 core.whole().ring().state(), first.replica().keyspace().buckets()));
         core.whole().replacements().outlooks().forEach(outlook -> gaps.add(ofAbsence(outlook)));
+        RingState ring = core.whole().ring().state();
+        ring.withDisks().stream()
+                .filter(core.whole().membership()::diskHangs)
+                .forEach(member -> gaps.add(new ProtectionGap(
+                        "The disk of " + member
+                                + " has completed no sync for a minute or more, so the node counts as down.",
+                        "kvctl node status " + member)));
+        LostMachines.of(ring).forEach(lost -> gaps.add(ofLostMachine(lost, ring)));
         gaps.addAll(
                 ofFeeds(core.whole().ring().state(), core.whole().membership().members()));
         for (LinkStatus link : first.links().status()) {
@@ -63,6 +73,28 @@ public record ProtectionGap(String text, String next) {
                         + " not replace it, because " + remedy.reason() + ".";
         };
         return new ProtectionGap(outlook.member() + state + step, remedy.next());
+    }
+
+    /** A restore turns the replacement off (rules.md B8). The ring shows only that it has begun a generation, as a recovery does too. */
+    public static List<ProtectionGap> reminders(RingState ring) {
+        return ring.version().generation() > 0
+                        && ring.allows(Feature.VACANCIES)
+                        && !ring.scaling().replaces()
+                ? List.of(new ProtectionGap(
+                        "This cluster was restored or recovered, and replaces no dead node, because replace-after is 0.",
+                        "kvctl autoscale set --replace-after 2h"))
+                : List.of();
+    }
+
+    static ProtectionGap ofLostMachine(NodeEntry lost, RingState ring) {
+        String what = "The cluster has replaced " + lost.id() + " on host "
+                + lost.placement().host() + ", and has one node less. ";
+        boolean anyWaits = ring.active().stream().anyMatch(entry -> entry.status() == NodeStatus.JOINING);
+        return anyWaits
+                ? new ProtectionGap(what + "A node waits to join.", "kvctl cluster plan")
+                : new ProtectionGap(
+                        what + "Start that machine or another one, or accept the smaller cluster.",
+                        "kvctl cluster clear " + lost.id());
     }
 
     /** No page of a feed is complete while a member is away, so all cursors expire after the retention (changes.md X9). */

@@ -31,15 +31,16 @@ import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.peer.Work;
 import dev.quorate.core.replica.ChangePages;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.LoneWrites;
 import dev.quorate.core.replica.LostKeys;
 import dev.quorate.core.replica.RecordRescue;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ScanPages;
+import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
@@ -70,8 +71,6 @@ import org.jspecify.annotations.Nullable;
  * its node only through {@link NodeServices}. Confined to its loop.
  */
 public final class Shard {
-    /** The rest of the disk lasts while a member becomes vacant and the collection catches up. */
-    private static final int FILLING_PERCENT = 70;
 
     private final NodeContext node;
     private final LocalReplica replica;
@@ -92,12 +91,14 @@ public final class Shard {
     private final DotMint mint;
     private final HybridClockMark clockMark;
     private final Capacity capacity;
+    private final ValueCompression compression;
     private final Metrics.Counter refusedOverloaded;
     private NodeState state = NodeState.STARTING;
 
     Shard(NodeConfig config, NodeContext node, NodeServices whole, ShardRange range, NodeEnvironment ports) {
         this.node = node;
         this.capacity = ports.capacity();
+        this.compression = ports.compression();
         Keyspace keyspace = new Keyspace(config.buckets(), config.hashSeed(), node.ring());
         ports.compression().follow(keyspace.buckets());
         node.ring().onChange((before, now) -> ports.compression().follow(keyspace.buckets()));
@@ -155,6 +156,7 @@ public final class Shard {
         UnlistedLeaves.divide(entries);
         RecoveringSlots.divide(entries);
         LostKeys.divide(entries);
+        LoneWrites.divide(entries);
         Transfers.divide(entries);
         Collector.divide(entries);
         FeedUpkeep.divide(entries);
@@ -243,21 +245,17 @@ public final class Shard {
     }
 
     /** Also retries the repairs of damaged records, so that a past failure does not count for ever. */
-    Work.NodeCondition checkCondition() {
-        if (replica.recovering().mayLackAny() || rescue.isWaiting()) {
-            rescue.retry();
-            return Work.NodeCondition.RECOVERING;
-        }
-        boolean fills = node.storage().space().isUsedBy(FILLING_PERCENT)
-                || node.storage().refusal(Storage.WriteKind.CLIENT_PUT) == Storage.Pressure.STORAGE_FULL;
-        if (!fills) {
-            return Work.NodeCondition.SOUND;
-        }
+    OwnCondition.ShardCondition checkCondition() {
+        boolean mayLackWrites = replica.recovering().mayLackAny() || rescue.isWaiting();
+        rescue.retry();
         // While a link holds the collection up, a vacant member would free nothing.
         Collector.CollectionStatus collection = collector.status();
-        return collection.overdueSeconds() > 0 && collection.links().isEmpty()
-                ? Work.NodeCondition.FILLING
-                : Work.NodeCondition.SOUND;
+        return new OwnCondition.ShardCondition(
+                mayLackWrites,
+                monitor.diskHangs(),
+                collection.overdueSeconds() > 0
+                        && collection.links().isEmpty()
+                        && collection.nodes().size() <= 1);
     }
 
     /** 0 to 100: how full the fullest queue of an operation is. */
@@ -546,6 +544,10 @@ public final class Shard {
     Failure overloaded() {
         refusedOverloaded.increment();
         return Failure.of(Failure.Kind.OVERLOADED).with("node", node.self()).with("cause", capacity.account());
+    }
+
+    ValueCompression compression() {
+        return compression;
     }
 
     Capacity capacity() {

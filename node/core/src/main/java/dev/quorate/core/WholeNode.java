@@ -28,6 +28,7 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.DiskReports;
 import dev.quorate.core.topology.MemberHealth;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.core.topology.PlanScope;
@@ -66,6 +67,7 @@ public final class WholeNode implements NodeServices {
     private final ReplacementKeeper replacements;
     private final RingChores chores;
     private final DamageRepair damage;
+    private final DiskPoll diskPoll;
     private final Autoscaling autoscaling;
     private final LifecycleConfig lifecycle;
     private final PermitQueue outgoing;
@@ -100,10 +102,14 @@ public final class WholeNode implements NodeServices {
         this.lifecycle = config.lifecycle();
         this.topology = new Topology(node, config.buckets());
         topology.onOldCopy(floor -> withdraw());
+        topology.watchDisks(membership::diskHangs);
+        this.diskPoll = new DiskPoll(
+                node, shards, (from, request, timeout, answer) -> onPeerRequest(from, request, answer), this::isDown);
         this.replacements = topology.replacements(new Gossiped());
         this.chores = new RingChores(node, topology, membership, shards);
         this.damage = new DamageRepair(node, shards);
-        this.autoscaling = new Autoscaling(node, membership, shards, replacements);
+        this.autoscaling =
+                new Autoscaling(node, membership, shards, replacements, new OwnCondition(node, shards, lifecycle));
         this.outgoing = new PermitQueue(config.transfer().outgoing());
         this.incoming = new PermitQueue(config.transfer().incoming());
     }
@@ -120,7 +126,22 @@ public final class WholeNode implements NodeServices {
 
     /** As {@link Topology#admit}, with what gossip says about the members. */
     public void admit(Newcomer newcomer, Duration timeout, Consumer<ChangeOutcome> done) {
-        topology.admit(newcomer, this::isDown, timeout, done);
+        Consumer<DiskReports> decide = reports -> topology.admit(newcomer, this::isDown, reports, timeout, done);
+        if (topology.wouldDisplace(newcomer, this::isDown)) {
+            diskPoll.ask(decide);
+        } else {
+            decide.accept(diskPoll.unanswered());
+        }
+    }
+
+    /** As {@link #planScope}, for an operator's plan. If that replaces a node, the others are first asked whether they have its data. */
+    public void askForPlanScope(SortedMap<NodeId, StagedChange> beside, Consumer<PlanScope> then) {
+        PlanScope scope = planScope(beside);
+        if (scope.replacesAny(node.ring().state())) {
+            diskPoll.ask(topology.forSameCaller(reports -> then.accept(scope.with(reports))));
+        } else {
+            then.accept(scope.with(diskPoll.unanswered()));
+        }
     }
 
     /** The staged changes and these, with what gossip says about the members and their disks. This node's own disk is measured now. */
@@ -246,7 +267,9 @@ public final class WholeNode implements NodeServices {
 
     /** Answers a request about the ring or its members. */
     void onPeerRequest(NodeId from, PeerRequest request, Consumer<PeerReply> answer) {
-        if (request instanceof PeerRequest.OfMembership ofMembership && state.servesPeer(node, from)) {
+        if (request instanceof PeerRequest.AskDisk && state.servesPeer(node, from)) {
+            diskPoll.answer(answer);
+        } else if (request instanceof PeerRequest.OfMembership ofMembership && state.servesPeer(node, from)) {
             membership.onPeerRequest(from, ofMembership, answer);
         } else if (!topology.onPeerRequest(from, request, answer)) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
@@ -422,6 +445,11 @@ public final class WholeNode implements NodeServices {
         @Override
         public PlanScope planScope(SortedMap<NodeId, StagedChange> beside) {
             return WholeNode.this.planScope(beside);
+        }
+
+        @Override
+        public void askDisks(Consumer<DiskReports> then) {
+            diskPoll.ask(then);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.simulation;
 
 import dev.quorate.simulation.plan.AbsencePlans;
 import dev.quorate.simulation.plan.FeedPlans;
+import dev.quorate.simulation.plan.GivingUpPlans;
 import dev.quorate.simulation.plan.GroupPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfLimping.class,
             SimCommand.OfPauses.class,
             SimCommand.OfAbsences.class,
+            SimCommand.OfGivingUp.class,
             SimCommand.OfMixed.class,
             SimCommand.OfGroups.class,
             SimCommand.OfSnapshots.class
@@ -255,6 +257,29 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return AbsencePlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim giving-up}. */
+    @Command(
+            name = "giving-up",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run clusters that give up nodes which are cut off, half dead or wrongly mounted, and must lose no write.")
+    static final class OfGivingUp extends SweepCommand {
+        OfGivingUp() {
+            super("sim giving-up", List.of("members_", "sim_rescued_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return GivingUpPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return GivingUpPlans.plan(seed, mostLoops);
         }
     }
 

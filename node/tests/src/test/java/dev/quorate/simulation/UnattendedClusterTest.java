@@ -3,36 +3,15 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.ProtectionGap;
-import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
-import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.ClientWrite;
-import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Result;
-import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.runtime.Watched;
-import dev.quorate.simulation.world.ClusterSpec;
-import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
-import dev.quorate.simulation.world.Fleet;
-import dev.quorate.simulation.world.LinkSpec;
 import dev.quorate.simulation.world.Setup;
 import dev.quorate.simulation.world.SimCluster;
-import dev.quorate.simulation.world.SimProcess;
-import dev.quorate.simulation.world.SimWorld;
-import dev.quorate.simulation.world.Subject;
-import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,16 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Machines die and return, and nobody gives a command. Collection takes seconds. */
-class UnattendedClusterTest {
-    private static final long MILLI = 1_000_000;
-    private static final int REPLACE_AFTER_SECONDS = 20;
-    private static final Duration SESSION = Duration.ofSeconds(2);
-
-    private final List<String> acknowledged = new ArrayList<>();
-    private Fleet fleet;
-    private SimCluster cluster;
-    private int writes;
-
+class UnattendedClusterTest extends UnattendedCluster {
     @Test
     void threeNodesKeepCollectingWhileOneIsDeadAndItServesAgainAfterItsReturn() {
         found(3);
@@ -151,8 +121,8 @@ class UnattendedClusterTest {
         work(3 * REPLACE_AFTER_SECONDS);
         assertThat(gaps()).singleElement().asString().contains("n2 is recovering");
 
-        cluster.onAny(
-                node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
+        cluster.onAny(node ->
+                node.core().whole().replacements().vacate(new NodeId(3), false, Duration.ofSeconds(1), outcome -> {}));
         pass(1);
         assertThat(ring().vacant()).isEmpty();
     }
@@ -182,8 +152,8 @@ class UnattendedClusterTest {
         pass(15);
         assertThat(ring().voters()).contains(new NodeId(3));
 
-        cluster.onAny(
-                node -> node.core().whole().replacements().vacate(new NodeId(3), Duration.ofSeconds(1), outcome -> {}));
+        cluster.onAny(node ->
+                node.core().whole().replacements().vacate(new NodeId(3), false, Duration.ofSeconds(1), outcome -> {}));
         pass(4);
 
         assertThat(ring().voters()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(4));
@@ -270,149 +240,5 @@ class UnattendedClusterTest {
         assertThat(ring().withDisks()).hasSize(25);
         assertThat(keysStored()).containsExactlyInAnyOrderElementsOf(acknowledged);
         assertAllWritesHaveThreeReplicas();
-    }
-
-    private void assertAllWritesHaveThreeReplicas() {
-        assertThat(acknowledged)
-                .isNotEmpty()
-                .allSatisfy(key -> assertThat(cluster.replicas(keyOf(key)))
-                        .as(key)
-                        .hasSize(3)
-                        .allMatch(siblings -> siblings.size() == 1));
-        assertThat(cluster.serving()).hasSameSizeAs(ring().withDisks());
-    }
-
-    private void found(int nodes) {
-        found(nodes, List.of());
-    }
-
-    private void found(int nodes, List<Integer> datacenters) {
-        found(List.of(spec(1, nodes, datacenters)));
-    }
-
-    private static ClusterSpec spec(int number, int nodes, List<Integer> datacenters) {
-        int n = Math.min(3, nodes);
-        Setup setup = new Setup(
-                number,
-                nodes,
-                n,
-                n / 2 + 1,
-                n / 2 + 1,
-                nodes > 10 ? 7 : 3,
-                1,
-                1,
-                Bucket.BlindWrites.OVERWRITE_SEEN,
-                MILLI,
-                false,
-                2 * MILLI,
-                0,
-                MILLI,
-                Deployment.SKEW_MILLIS,
-                0,
-                20 * MILLI,
-                0.1,
-                32,
-                0,
-                0,
-                false,
-                Mode.STRICT,
-                Mode.SLOPPY,
-                Bucket.Repair.ASYNC,
-                1 << 20,
-                nodes);
-        Deployment usual = Deployment.WITH_EXPIRY;
-        LinkConfig links = new LinkConfig(1 << 20, 1000, Duration.ofMillis(200), Duration.ofSeconds(5));
-        Tuning tuning = new Tuning(links, Duration.ofHours(1), Duration.ofSeconds(nodes))
-                .replacingAfter(Duration.ofSeconds(REPLACE_AFTER_SECONDS));
-        Deployment deployment = new Deployment(datacenters, usual.level(), 0, 0, usual.lifecycle());
-        return new ClusterSpec(number, setup, deployment, tuning, 1, List.of(), List.of());
-    }
-
-    /** Several clusters are linked. The tests break and use the first one. */
-    private void found(List<ClusterSpec> clusters) {
-        LinkSpec links = new LinkSpec(LinkSpec.Shape.MESH, false, false, 20 * MILLI, 0);
-        fleet = new Fleet(new SimWorld(1), clusters, links, spec -> List.of(), new Subject());
-        cluster = fleet.first();
-        fleet.clusters().forEach(SimCluster::startAll);
-        pass(12);
-        while (fleet.addMissingLinks().isPresent()) {
-            pass(1);
-        }
-    }
-
-    private void inflict(Fault.Kind kind, int machine, int seconds) {
-        cluster.inflict(new Fault(0, kind, 0, seconds * 1000 * MILLI, machine, machine, 0, 1, 1));
-    }
-
-    private RingState ring() {
-        return cluster.ring().latest();
-    }
-
-    private List<String> gaps() {
-        return ProtectionGap.of(cluster.serving().get(0).core()).stream()
-                .map(ProtectionGap::text)
-                .toList();
-    }
-
-    private List<String> keysStored() {
-        return cluster.records()
-                .map(record -> record.key().bytes().utf8())
-                .distinct()
-                .toList();
-    }
-
-    private static Key keyOf(String key) {
-        return new Key(1, Bytes.utf8(key));
-    }
-
-    private void pass(int seconds) {
-        fleet.world().pass(seconds * 1000 * MILLI);
-    }
-
-    private void workUntil(String what, BooleanSupplier done) {
-        for (int second = 0; second < 10 * REPLACE_AFTER_SECONDS && !done.getAsBoolean(); second++) {
-            work(1);
-        }
-        assertThat(done.getAsBoolean()).as(what).isTrue();
-    }
-
-    /** Each second brings four sessions, and one key that stays. */
-    private void work(int seconds) {
-        for (int second = 0; second < seconds; second++) {
-            IntStream.range(0, 4).forEach(session -> write("session" + writes, "value", SESSION));
-            write("order" + writes, "value", null);
-            pass(1);
-        }
-    }
-
-    /** @param value null deletes */
-    private void write(String key, String value, Duration ttl) {
-        // A former disk may serve for a moment, and cannot acknowledge anything.
-        List<SimProcess> members = cluster.serving().stream()
-                .filter(process -> cluster.hasMember(process.machine()))
-                .toList();
-        SimProcess process = members.get(writes++ % members.size());
-        ClientWrite write = new ClientWrite(
-                Bucket.DEFAULT_NAME,
-                Bytes.utf8(key),
-                value == null ? null : Bytes.utf8(value),
-                Bytes.EMPTY,
-                Consistency.DEFAULT,
-                OptionalInt.empty(),
-                OptionalInt.empty(),
-                false,
-                false,
-                Bytes.EMPTY,
-                1,
-                null,
-                false,
-                ttl);
-        process.loop()
-                .run(() -> Watched.whenComplete(
-                        process.core().router().write(write, null), process.loop(), (result, failure) -> {
-                            if (key.startsWith("order") && result instanceof Result.Answered) {
-                                acknowledged.add(key);
-                            }
-                        }));
     }
 }

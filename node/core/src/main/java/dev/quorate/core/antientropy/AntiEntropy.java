@@ -92,10 +92,7 @@ public final class AntiEntropy {
                 BackgroundActivity.REPAIR,
                 rates(config.keysPerSecond(), REPAIR_SHARE),
                 rates(config.bytesPerSecond(), REPAIR_SHARE));
-        throttle.limit(
-                BackgroundActivity.RECOVERY,
-                rates(config.recoveryKeysPerSecond(), RECOVERY_SHARE),
-                rates(config.recoveryBytesPerSecond(), RECOVERY_SHARE));
+        limitRecovery(Long.MAX_VALUE);
         AntiEntropyConfig usual = AntiEntropyConfig.DEFAULTS;
         throttle.shareTime(
                 BackgroundActivity.REPAIR,
@@ -123,6 +120,16 @@ public final class AntiEntropy {
         this.pulled = metrics.counter("anti_entropy_keys_pulled_total", "Records fetched from peers");
         this.pushed = metrics.counter("anti_entropy_keys_pushed_total", "Records sent to peers");
         metrics.gauge("anti_entropy_exchanges_under_way", "Current exchanges", () -> underWay);
+    }
+
+    /** Limits how fast this node refills its slots, or restores those of a dead node. It never exceeds the configured rate. */
+    public void limitRecovery(long bytesPerSecond) {
+        AntiEntropyConfig config = side.config();
+        side.throttle()
+                .limit(
+                        BackgroundActivity.RECOVERY,
+                        rates(config.recoveryKeysPerSecond(), RECOVERY_SHARE),
+                        rates(Math.min(bytesPerSecond, config.recoveryBytesPerSecond()), RECOVERY_SHARE));
     }
 
     /** This loop's part of a rate of the node. */
@@ -280,6 +287,15 @@ public final class AntiEntropy {
         }
     }
 
+    /** Tells which lone writes all other owners have. A vacant one gets them from those. */
+    private void reportDelivery() {
+        peers.values().stream()
+                .filter(peer -> !node.ring().state().isVacant(peer.id))
+                .mapToLong(peer -> peer.periodDelivered)
+                .min()
+                .ifPresent(local.loneWrites()::caughtUp);
+    }
+
     private long randomUpTo(Duration most) {
         return (long) (node.random().nextDouble() * most.toNanos());
     }
@@ -314,6 +330,9 @@ public final class AntiEntropy {
         private long nextAtNanos;
         // Consecutive exchanges in which one side did not accept everything.
         private int refusals;
+        // The last period of lone writes that the present exchange brings to the peer, and that the peer has.
+        private long periodUnderWay;
+        private long periodDelivered;
         private long completeAtNanos;
         private long exchanges;
         private long comparedKeys;
@@ -391,6 +410,7 @@ public final class AntiEntropy {
                     : new Exchange(side, id, pending, orderOfRecovering(), this::ended);
             Check.state(exchange == null, "a second exchange with %s", id);
             exchange = begun;
+            periodUnderWay = pending.isEmpty() ? local.loneWrites().endPeriod() : periodDelivered;
             countedPulled = 0;
             repairUnderWay |= repairAsked;
             repairAsked = false;
@@ -428,6 +448,10 @@ public final class AntiEntropy {
                 completeAtNanos = nowNanos;
             } else {
                 notCompleted.increment();
+            }
+            if (complete && took) {
+                periodDelivered = periodUnderWay;
+                reportDelivery();
             }
             problem = why;
             refusals = took ? 0 : refusals + 1;

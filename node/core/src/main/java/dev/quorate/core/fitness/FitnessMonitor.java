@@ -41,6 +41,9 @@ public final class FitnessMonitor {
     /** A peer counts as much faster from this factor on. The limit is relative, or all nodes would limp on slow disks (limping.md K1). */
     private static final int MUCH_FASTER = 4;
 
+    /** No disk that is merely slow takes so long for one sync. */
+    private static final long HANGING_NANOS = Duration.ofMinutes(1).toNanos();
+
     private final NodeContext node;
     private final PeerCalls peers;
     private final int loop;
@@ -119,6 +122,11 @@ public final class FitnessMonitor {
     /** Whether any loop of the node limps now. */
     public boolean limps() {
         return share.limps();
+    }
+
+    /** Whether a sync has not ended for a minute. */
+    public boolean diskHangs() {
+        return syncs.waitingNanos() >= HANGING_NANOS;
     }
 
     long diskNanos() {

@@ -52,6 +52,11 @@ final class SyncTimer {
         return Math.max(recent ? lastNanos : 0, waiting ? nowNanos - begunNanos : 0);
     }
 
+    /** For how long the sync under way has lasted; 0 if there is none. */
+    long waitingNanos() {
+        return waiting ? clock.nanos() - begunNanos : 0;
+    }
+
     /** Samples seldom meet a quick sync. Without this, the slow one before it would go on counting, and the node would limp after its disk has recovered. */
     private void foundIdle(Storage.Durable durable, long nowNanos) {
         if (idleAt != null && !durable.equals(idleAt)) {

@@ -40,6 +40,7 @@ public final class WaitingSurvey {
     private final Map<Prerequisite, WaitingRecords> found = new EnumMap<>(Prerequisite.class);
     private final CompletableFuture<List<WaitingRecords>> result = new CompletableFuture<>();
     private boolean readAll = true;
+    private double allBytes;
 
     private WaitingSurvey(LocalReplica local, Duration purgeDelay) {
         this.local = local;
@@ -53,6 +54,16 @@ public final class WaitingSurvey {
         WaitingSurvey survey = new WaitingSurvey(local, purgeDelay);
         survey.readFrom(local.range().firstSlot(LeafSums.DEPTH));
         return survey.result;
+    }
+
+    /** Completes with the part of the shard's bytes that waits for a collection by all members, from 0 to 1. */
+    public static CompletionStage<Double> shareToCollect(LocalReplica local) {
+        WaitingSurvey survey = new WaitingSurvey(local, Duration.ZERO);
+        survey.readFrom(local.range().firstSlot(LeafSums.DEPTH));
+        return survey.result.thenApply(all -> {
+            WaitingRecords waiting = survey.found.get(Prerequisite.COLLECTION);
+            return waiting == null ? 0 : Math.min(1, waiting.bytes() / Math.max(1, survey.allBytes));
+        });
     }
 
     private void readFrom(int firstLeaf) {
@@ -75,14 +86,17 @@ public final class WaitingSurvey {
 
     private void count(Storage.Page page, long recordsOfPart) {
         Map<Prerequisite, WaitingRecords> ofPage = new EnumMap<>(Prerequisite.class);
+        long pageBytes = 0;
         for (Storage.Entry entry : page.entries()) {
             StoredRecord record = local.records().decode(entry);
             if (record != null) {
                 add(ofPage, KeyHash.fromBytes(entry.key()), record);
+                pageBytes += record.size();
             }
         }
         double factor =
                 Math.max(1, (double) recordsOfPart / Math.max(1, page.entries().size()));
+        allBytes += page.resumeAfter() == null ? pageBytes : factor * pageBytes;
         ofPage.forEach((cause, read) ->
                 found.merge(cause, page.resumeAfter() == null ? read : read.scaled(factor), WaitingRecords::plus));
     }

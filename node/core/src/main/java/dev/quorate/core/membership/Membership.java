@@ -120,6 +120,13 @@ public final class Membership implements PeerCalls.Verdicts {
         return index < 0 ? 0 : view.announcement(index).ring();
     }
 
+    /** Whether the member has announced that its disk hangs. */
+    public boolean diskHangs(NodeId member) {
+        int index = members.indexOf(member);
+        Work work = index < 0 ? null : view.announcement(index).work();
+        return work != null && work.diskHangs();
+    }
+
     private FailureDetector detector() {
         return detector;
     }

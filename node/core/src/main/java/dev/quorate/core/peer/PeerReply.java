@@ -202,6 +202,14 @@ public sealed interface PeerReply {
         public static final Pong INSTANCE = new Pong(NO_DELAY, null);
     }
 
+    /**
+     * To {@link PeerRequest.AskDisk}.
+     *
+     * @param refilling the slots that it owns, and has yet to fetch from their other owners, ascending
+     * @param hangs whether a sync of its log has not ended for a minute
+     */
+    record DiskReport(int log2Slots, List<Integer> refilling, boolean hangs) implements PeerReply {}
+
     /** To {@link PeerRequest.CompareRoots}: the slots that differ, ascending. */
     record RootsCompared(List<Integer> differing) implements PeerReply {}
 

@@ -412,6 +412,11 @@ public sealed interface PeerRequest {
     /** Failure detection and gossip. */
     sealed interface OfMembership extends PeerRequest {}
 
+    /** Say whether this node has its data, because the disk of another one is about to be given up. Earlier releases take it for a ping. */
+    record AskDisk() implements OfMembership {
+        public static final AskDisk INSTANCE = new AskDisk();
+    }
+
     /** Ping this member for the sender, which gets no answer from it. */
     record ProbeFor(NodeId target) implements OfMembership {}
 

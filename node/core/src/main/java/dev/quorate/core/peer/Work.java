@@ -30,7 +30,7 @@ public record Work(
         /** Below level 9, no condition is announced. */
         UNKNOWN,
         SOUND,
-        /** Its disk is 70 % full, and keys wait for their collection. */
+        /** Its disk will soon be full, and a real share of it waits for a collection that one member holds up. */
         FILLING,
         /** It may lack writes that it has acknowledged. */
         RECOVERING
@@ -95,5 +95,17 @@ public record Work(
 
     public boolean hasPeak() {
         return peak != NO_PEAK;
+    }
+
+    /**
+     * The same from a node whose disk hangs. Release 1.2.0 would refuse gossip with a further condition, so the sign is a busiest slot without a part of the
+     * work, which no node announces otherwise. That release passes it on, and gives up no member while a condition is unknown.
+     */
+    public Work withHangingDisk() {
+        return new Work(demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, 1, 0, hintsWait);
+    }
+
+    public boolean diskHangs() {
+        return condition == NodeCondition.UNKNOWN && busiestSlot != 0 && busiestPercent == 0;
     }
 }

@@ -36,12 +36,12 @@ public final class LinkMarks {
 
     /** As {@link ReplicaTable#commit}, for the write of a client. */
     public CompletionStage<Storage.Durable> commitMarked(
-            KeyHash hash, @Nullable StoredRecord held, StoredRecord record) {
+            KeyHash hash, @Nullable StoredRecord held, StoredRecord record, WriteBatch batch) {
         if (links.isEmpty()) {
-            return records.commit(hash, held, record);
+            return records.commit(hash, held, record, batch);
         }
         // In one batch, so that no crash keeps a write and loses its mark (rules.md L2).
-        return records.commit(hash, held, record, marks(hash, record));
+        return records.commit(hash, held, record, marks(hash, record, batch));
     }
 
     /** This node merges the object of another one into {@code held}. Only writes of clients mark a key, so that nothing can go round (rules.md L7). */
@@ -59,8 +59,7 @@ public final class LinkMarks {
         return earlier.dots().stream().allMatch(dot -> later.context().covers(dot) && !remaining.contains(dot));
     }
 
-    private WriteBatch marks(KeyHash hash, StoredRecord record) {
-        WriteBatch batch = new WriteBatch();
+    private WriteBatch marks(KeyHash hash, StoredRecord record, WriteBatch batch) {
         links.forEach(link -> link.written(batch, hash, record.size()));
         return batch;
     }

@@ -63,6 +63,7 @@ public final class LocalReplica {
     private final MovingSlots moving;
     private final Ownership ownership;
     private final LostKeys lost;
+    private final LoneWrites loneWrites;
     private final WorkMeter work;
     private final HybridClockMark clockMark;
     private final ChangeLog changes;
@@ -116,6 +117,7 @@ public final class LocalReplica {
         this.clockMark = new HybridClockMark(hybridClock, node.storage());
         this.changes = new ChangeLog(this);
         this.lost = new LostKeys(this);
+        this.loneWrites = new LoneWrites(this);
         this.orderRepair = new OrderRepair(this);
         records.consult(lost);
     }
@@ -128,6 +130,7 @@ public final class LocalReplica {
                 .thenCompose(done -> tree.load())
                 .thenCompose(done -> rebuild.load())
                 .thenCompose(done -> lost.load())
+                .thenCompose(done -> loneWrites.load())
                 .thenCompose(done -> orderRepair.load())
                 .thenCompose(done -> new TableRebuild(this, lostTables).run())
                 .thenCompose(done -> recovering.load())
@@ -286,6 +289,10 @@ public final class LocalReplica {
 
     public RecoveringSlots recovering() {
         return recovering;
+    }
+
+    public LoneWrites loneWrites() {
+        return loneWrites;
     }
 
     public LostKeys lost() {

@@ -62,6 +62,8 @@ public final class RecoveringSlots {
     // The epoch by which this node had taken the place of another disk; 0 if it has not.
     private final long successorSince;
     private BitSet recovering = new BitSet();
+    // Those that recover only because this process has erased a damaged block.
+    private final BitSet onlyDamaged = new BitSet();
     private final SortedMap<Integer, SortedSet<NodeId>> exchangedWith = new TreeMap<>();
     // By slot and peer: ranges with records of the peer that this node cannot store, in slots whose other reads it
     // answers.
@@ -117,6 +119,7 @@ public final class RecoveringSlots {
             recovering = new SlotSet(recovering, before.table().log2Slots())
                     .splitInto(now.table().log2Slots());
             exchangedWith.clear();
+            onlyDamaged.clear();
         }
         BitSet former = (BitSet) recovering.clone();
         done.retainAll(now.moves().stream().map(Move::id).collect(Collectors.toSet()));
@@ -133,6 +136,7 @@ public final class RecoveringSlots {
                 exchangedWith.remove(slot);
             }
         }
+        onlyDamaged.and(recovering);
         if (!former.equals(recovering)) {
             node.commitWithoutWaiting(batch());
         }
@@ -141,6 +145,7 @@ public final class RecoveringSlots {
     /** This node owns the slot, but may lack writes that it, or the owner that it replaces, acknowledged. */
     public void begin(int slot) {
         Check.state(node.table().owns(node.self(), slot), "only an owner recovers slot %d", slot);
+        onlyDamaged.clear(slot);
         if (node.table().width() > 1 && !recovering.get(slot)) {
             exchangedWith.remove(slot);
             recovering.set(slot);
@@ -156,6 +161,7 @@ public final class RecoveringSlots {
         if (node.table().width() > 1) {
             slots.filter(slot -> node.table().owns(node.self(), slot) || isArriving(slot))
                     .forEach(slot -> {
+                        onlyDamaged.set(slot, onlyDamaged.get(slot) || !recovering.get(slot));
                         exchangedWith.remove(slot);
                         recovering.set(slot);
                     });
@@ -174,6 +180,7 @@ public final class RecoveringSlots {
     /** The disk is an older copy, so each slot may lack writes that this node acknowledged (rules.md A21). */
     public void beginAll() {
         oldCopy = true;
+        onlyDamaged.clear();
         exchangedWith.clear();
         markOwned();
         node.commitWithoutWaiting(batch());
@@ -340,6 +347,14 @@ public final class RecoveringSlots {
         return count() > 0 || !lacking.isEmpty();
     }
 
+    /** The slots that this node owns and has yet to fetch, ascending. Those that lack only a damaged block are not among them. */
+    public List<Integer> refilling() {
+        return recovering.stream()
+                .filter(slot -> enabled && !onlyDamaged.get(slot) && !isAppended(slot) && !isArriving(slot))
+                .boxed()
+                .toList();
+    }
+
     public int count() {
         return enabled ? awaitedByReads() : 0;
     }
@@ -494,6 +509,7 @@ public final class RecoveringSlots {
         }
         exchangedWith.remove(slot);
         recovering.clear(slot);
+        onlyDamaged.clear(slot);
         oldCopy &= !recovering.isEmpty();
         Move takeover = takeover(slot);
         if (takeover != null) {

@@ -39,6 +39,12 @@ public record Replacements(int diskChanges, List<AwaitedMachine> awaited) {
         return withAwaited(Stream.concat(kept, Stream.of(machine)).toList());
     }
 
+    public Replacements notAwaiting(NodeId removed) {
+        return withAwaited(awaited.stream()
+                .filter(machine -> !machine.removed().equals(removed))
+                .toList());
+    }
+
     public Replacements withAwaited(List<AwaitedMachine> machines) {
         return new Replacements(diskChanges, machines);
     }

@@ -24,6 +24,12 @@ public final class ShardEntries {
     /** The keys that only a node with several loops writes. */
     public static final Storage.KeyRange OF_LOOPS = Storage.KeyRange.below("loop");
 
+    /**
+     * The notes of lone writes, by loop. They get no prefix: release 1.2.0 would leave such an entry behind, and take it for a sign of how many loops the
+     * former process had.
+     */
+    public static final Storage.KeyRange LONE_NOTES = Storage.KeyRange.below("lone-writes");
+
     private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(4096, 1 << 20);
 
     private final List<Storage.Entry> former;
@@ -72,7 +78,7 @@ public final class ShardEntries {
     }
 
     static Bytes storedKey(ShardRange range, Bytes key) {
-        return range.isAll()
+        return range.isAll() || LONE_NOTES.contains(key)
                 ? key
                 : OF_LOOPS.key(range.loops() << Short.SIZE | range.loop()).concat(key);
     }

@@ -2,6 +2,7 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -21,7 +22,7 @@ final class Admissions {
     private Admissions() {}
 
     /** @param isDown whether the members agree that one of them does not run */
-    static Change admit(Newcomer newcomer, Predicate<NodeId> isDown) {
+    static Change admit(Newcomer newcomer, Predicate<NodeId> isDown, DiskReports reports) {
         return ring -> {
             if (newcomer.level() < ring.level()) {
                 return new Step.Not(Rejection.of(Reason.RELEASE_TOO_OLD)
@@ -38,12 +39,20 @@ final class Admissions {
             }
             // A second machine that advertises the address of a member by mistake must not throw that member out.
             if (!isDown.test(former.id())) {
-                return inUse(former, former.id() + " is not DOWN");
+                return new Step.Not(inUse(former, former.id() + " is not DOWN"));
             }
-            NodeId other = otherOwnerThatIsDown(ring, former.id(), isDown);
-            return other == null
-                    ? new Step.To(replaceDisk(ring, newcomer.entry(former.placement(), former.status())))
-                    : inUse(former, other + " shares slots with it and is DOWN too");
+            // Filling a vacancy gives up nothing.
+            List<NodeId> down = ring.withDisks().stream().filter(isDown).toList();
+            String objection =
+                    former.isVacant() ? null : new DiskGate(ring, down::contains, reports).objectionTo(former.id());
+            if (objection == null) {
+                return new Step.To(replaceDisk(ring, newcomer.entry(former.placement(), former.status())));
+            }
+            Rejection waits = inUse(former, objection);
+            return new Step.Not(
+                    ring.allows(Feature.VACANCIES)
+                            ? waits.with("confirm", "kvctl cluster vacate " + former.id() + " --unsafe")
+                            : waits);
         };
     }
 
@@ -55,26 +64,20 @@ final class Admissions {
         return ring.table().width() == 1 || ring.buckets().buckets().stream().anyMatch(bucket -> bucket.w() == 1);
     }
 
-    private static @Nullable NodeId otherOwnerThatIsDown(RingState ring, NodeId lost, Predicate<NodeId> isDown) {
-        List<NodeId> down = ring.active().stream()
-                .map(NodeEntry::id)
-                .filter(id -> !id.equals(lost) && !ring.isVacant(id) && isDown.test(id))
-                .toList();
-        for (int slot = 0; slot < ring.table().slots(); slot++) {
-            for (NodeId other : down) {
-                if (ring.table().owns(lost, slot) && ring.table().owns(other, slot)) {
-                    return other;
-                }
-            }
-        }
-        return null;
+    /** Whether the admission of that node could give up the disk of a member. */
+    static boolean displaces(Newcomer newcomer, RingState ring, Predicate<NodeId> isDown) {
+        NodeEntry former = at(ring, newcomer.peerAddress());
+        return former != null
+                && !former.isVacant()
+                && ring.withDisk(newcomer.uuid()) == null
+                && isDown.test(former.id());
     }
 
-    private static Step inUse(NodeEntry member, String because) {
-        return new Step.Not(Rejection.of(Reason.ADDRESS_IN_USE)
+    private static Rejection inUse(NodeEntry member, String because) {
+        return Rejection.of(Reason.ADDRESS_IN_USE)
                 .with("node", member.id())
                 .with("address", member.peerAddress())
-                .with("because", because));
+                .with("because", because);
     }
 
     private static @Nullable NodeEntry at(RingState ring, String peerAddress) {
@@ -87,9 +90,33 @@ final class Admissions {
     private static Step add(RingState ring, Newcomer newcomer) {
         NodeId id = new NodeId(ring.nextNodeNumber());
         return new Step.To(ring.edit()
-                .node(newcomer.entry(newcomer.placement(id), NodeStatus.JOINING))
+                .node(newcomer.entry(placement(ring, newcomer, id), NodeStatus.JOINING))
                 .stage(id, new StagedChange.Join())
                 .build());
+    }
+
+    /** A machine that returns stays what it was in the ring, since its file knows nothing of what operators have changed (rules.md Y13). */
+    private static Member placement(RingState ring, Newcomer newcomer, NodeId id) {
+        NodeEntry former = formerMember(ring, newcomer);
+        if (former == null) {
+            return newcomer.placement(id);
+        }
+        Member was = former.placement();
+        return new Member(id, was.weight(), was.datacenter(), was.rack(), was.host());
+    }
+
+    /** The member that the node names. A machine that has lost its directory names none, and is known by its address and host. */
+    private static @Nullable NodeEntry formerMember(RingState ring, Newcomer newcomer) {
+        NodeId named = newcomer.former();
+        if (named != null) {
+            return ring.statusOf(named) == NodeStatus.REMOVED || ring.isVacant(named) ? ring.node(named) : null;
+        }
+        return ring.nodes().values().stream()
+                .filter(entry -> ring.replacements().awaits(entry.id())
+                        && entry.peerAddress().equalsIgnoreCase(newcomer.peerAddress())
+                        && entry.placement().host().equals(newcomer.host()))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
     }
 
     private static Step again(RingState ring, NodeEntry known, Newcomer newcomer) {

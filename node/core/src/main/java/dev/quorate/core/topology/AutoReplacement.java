@@ -46,12 +46,13 @@ final class AutoReplacement {
             RingState ring,
             Function<NodeId, MemberHealth> health,
             Planner planner,
-            Function<SortedMap<NodeId, StagedChange>, PlanScope> scopes) {
+            Function<SortedMap<NodeId, StagedChange>, PlanScope> scopes,
+            DiskReports reports) {
         this.ring = ring;
         this.health = health;
         this.planner = planner;
         this.scopes = scopes;
-        this.checks = new LossChecks(ring, planner.buckets(ring), health);
+        this.checks = new LossChecks(ring, planner.buckets(ring), health, reports);
     }
 
     /** For a member that is down or vacant, once it is overdue. */
@@ -88,9 +89,9 @@ final class AutoReplacement {
                 .filter(id -> !id.equals(member) && health.apply(id).condition() == Work.NodeCondition.FILLING)
                 .findFirst()
                 .orElse(null);
-        if (ring.isVacant(member) || filling == null) {
-            String advice =
-                    ring.isVacant(member) ? "" : ". If a disk fills meanwhile, the cluster gives up that of " + member;
+        boolean staysAsItIs = ring.isVacant(member) || mayBeBehindCutLine(member);
+        if (staysAsItIs || filling == null) {
+            String advice = staysAsItIs ? "" : ". If a disk fills meanwhile, the cluster gives up that of " + member;
             String next = ring.scaling().isOn() ? "kvctl autoscale status" : STATUS;
             return waiting(new Objection(lacks + "; start its machine, or a new one" + advice, next), true);
         }
@@ -133,10 +134,8 @@ final class AutoReplacement {
             if (to.next().moves().stream().anyMatch(move -> to.next().isVacant(move.to()))) {
                 return new TriedPlan(null, "a vacant member would have to take some of its slots");
             }
-            String domain = lostFaultDomain(member, to.next());
-            return domain.isEmpty()
-                    ? new TriedPlan(to.next(), "")
-                    : new TriedPlan(null, "it is the last node of " + domain);
+            String lost = lostSpread(member, to.next());
+            return new TriedPlan(lost.isEmpty() ? to.next() : null, lost);
         }
         Rejection why = ((Step.Not) step).rejection();
         return new TriedPlan(
@@ -146,23 +145,21 @@ final class AutoReplacement {
                         : why.details().getOrDefault("because", "the plan is refused as " + why.reason()));
     }
 
-    /** The rack or datacenter that the replicas need, and would lose with the member; empty if there is none. Such a node mostly returns with its zone. */
-    private String lostFaultDomain(NodeId member, RingState next) {
+    /** What the placement would lose with the member, as a clause; empty if nothing. Such a node mostly returns with its zone. */
+    private String lostSpread(NodeId member, RingState next) {
         Member place = ring.table().member(member);
-        if (countDomains(next, Member::datacenter) < countDomains(ring, Member::datacenter)) {
-            return "datacenter " + place.datacenter();
+        if (mayBeBehindCutLine(member) && next.table().members().stream().noneMatch(place::sharesDatacenterWith)) {
+            return "it is the last node of datacenter " + place.datacenter();
         }
-        Function<Member, String> rack = each -> each.datacenter() + '\0' + each.rack();
-        return countDomains(next, rack) < countDomains(ring, rack) ? "rack " + place.rack() : "";
+        String lost = Spread.lostBy(ring, next);
+        return !lost.isEmpty() && Spread.isAloneInRack(ring, member)
+                ? "it is the last node of rack " + place.rack()
+                : lost;
     }
 
-    private static long countDomains(RingState ring, Function<Member, String> label) {
-        return ring.active().stream()
-                .filter(entry -> entry.status() == NodeStatus.NORMAL)
-                .map(entry -> label.apply(entry.placement()))
-                .distinct()
-                .limit(ring.table().width())
-                .count();
+    /** The only member of a datacenter acknowledges local quorums alone, and its silence is more likely a cut line than its end (rules.md Y10). */
+    private boolean mayBeBehindCutLine(NodeId member) {
+        return !ring.isVacant(member) && Spread.isAloneInDatacenter(ring, member);
     }
 
     /** Without a controller, each long outage would shrink the cluster for good, unless a new machine has taken the place. */
@@ -190,7 +187,11 @@ final class AutoReplacement {
                 && !ring.scaling().isOn()
                 && ring.moves().isEmpty()
                 && checks.ofOperators() == null;
-        return due && planner.commit(ring, scopes.apply(new TreeMap<>())) instanceof Step.To to ? to.next() : null;
+        return due
+                        && planner.commit(ring, scopes.apply(new TreeMap<>())) instanceof Step.To to
+                        && Spread.lostBy(ring, to.next()).isEmpty()
+                ? to.next()
+                : null;
     }
 
     private boolean hasReturned(NodeId joiner) {
@@ -206,8 +207,17 @@ final class AutoReplacement {
                 && now.placement().datacenter().equals(former.placement().datacenter());
     }
 
-    /** The change by which an operator makes a member vacant, whatever the time and the disks say. */
-    static Change vacate(NodeId member, Function<NodeId, MemberHealth> health, Planner planner) {
+    /**
+     * The change by which an operator makes a member vacant, whatever the time and the disks say.
+     *
+     * @param unsafe whether the operator accepts the loss of writes that the other owners lack
+     */
+    static Change vacate(
+            NodeId member,
+            boolean unsafe,
+            Function<NodeId, MemberHealth> health,
+            DiskReports reports,
+            Planner planner) {
         return ring -> {
             if (!ring.allows(Feature.VACANCIES)) {
                 return new Step.Not(Rejection.levelTooLow("A vacant member", Feature.VACANCIES, ring));
@@ -216,7 +226,8 @@ final class AutoReplacement {
             if (unknown != null || ring.isVacant(member)) {
                 return unknown == null ? Step.Done.INSTANCE : new Step.Not(unknown);
             }
-            Objection objection = new LossChecks(ring, planner.buckets(ring), health).ofAll(member);
+            LossChecks checks = new LossChecks(ring, planner.buckets(ring), health, reports);
+            Objection objection = unsafe ? checks.ofConfirmedLoss(member) : checks.ofAll(member);
             return objection == null
                     ? new Step.To(Admissions.vacate(ring, member))
                     : new Step.Not(Rejection.of(Rejection.Reason.CHANGE_NOT_APPLICABLE)

@@ -134,6 +134,12 @@ final class Changes {
             if (ring.node(node) == null) {
                 return new Step.Not(Rejection.of(Reason.NODE_UNKNOWN).with("node", node));
             }
+            if (ring.replacements().awaits(node)) {
+                // The join of its machine is as good as staged. The operator is content with the smaller cluster.
+                return new Step.To(ring.edit()
+                        .replacements(ring.replacements().notAwaiting(node))
+                        .build());
+            }
             return ring.staged().containsKey(node)
                     ? new Step.To(ring.edit().unstage(node).build())
                     : Step.Done.INSTANCE;

@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Heartbeat;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
 import java.util.List;
@@ -13,24 +14,33 @@ import java.util.function.Function;
  * wrong clock nor a pause of this process adds time. The counts are lost at a restart, which only delays a replacement.
  */
 final class DownTimes {
-    private record DownTime(long heartbeat, Duration time) {}
+    /** A member that runs for less between its crashes keeps its time (rules.md Y15). */
+    private static final Duration PROBATION = Duration.ofMinutes(10);
+
+    /** @param healthy for how long the process with that start number has been alive */
+    private record DownTime(Duration time, long startNo, Duration healthy) {
+        DownTime after(Duration step, MemberHealth now) {
+            long start = Heartbeat.startNo(now.heartbeat());
+            Duration before = now.isDown() || start != startNo ? Duration.ZERO : healthy;
+            return new DownTime(time, start, now.isAlive() ? before.plus(step) : before);
+        }
+    }
 
     private final SortedMap<NodeId, DownTime> counts = new TreeMap<>();
 
     /** Call after each step of time. */
     void add(Duration step, RingState ring, Function<NodeId, MemberHealth> health) {
         List<NodeId> members = ring.withDisks();
-        counts.entrySet().removeIf(count -> {
-            MemberHealth now = health.apply(count.getKey());
-            return !members.contains(count.getKey()) || now.isAlive() || now.heartbeat() != count.getValue().heartbeat;
-        });
+        counts.keySet().retainAll(members);
+        counts.replaceAll((member, count) -> count.after(step, health.apply(member)));
+        counts.values().removeIf(count -> count.healthy.compareTo(PROBATION) >= 0);
         List<NodeId> missing =
                 members.stream().filter(id -> !health.apply(id).isAlive()).toList();
         // When a cluster or a zone returns node by node, the last node gets its full time after the last but one.
         if (missing.size() == 1 && !ring.paused()) {
             NodeId only = missing.get(0);
             if (health.apply(only).isDown()) {
-                counts.put(only, new DownTime(health.apply(only).heartbeat(), of(only).plus(step)));
+                counts.put(only, new DownTime(of(only).plus(step), 0, Duration.ZERO));
             }
         }
     }

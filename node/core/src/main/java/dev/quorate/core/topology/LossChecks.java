@@ -25,9 +25,11 @@ final class LossChecks {
 
     private final RingState ring;
     private final List<Bucket> buckets;
+    private final DiskGate gate;
     private final Function<NodeId, MemberHealth> health;
 
-    LossChecks(RingState ring, List<Bucket> buckets, Function<NodeId, MemberHealth> health) {
+    LossChecks(RingState ring, List<Bucket> buckets, Function<NodeId, MemberHealth> health, DiskReports reports) {
+        this.gate = new DiskGate(ring, id -> health.apply(id).isDown(), reports);
         this.buckets = buckets;
         this.ring = ring;
         this.health = health;
@@ -36,12 +38,25 @@ final class LossChecks {
     /** Against making the member vacant. */
     @Nullable
     Objection ofAll(NodeId member) {
-        if (!ring.table().contains(member) || !health.apply(member).isDown()) {
-            return new Objection(member + (ring.table().contains(member) ? " is not DOWN" : " owns no slots"), STATUS);
-        }
-        Objection found = ofRing(member);
+        Objection found = ofConfirmedLoss(member);
+        found = found == null ? ofRing(member) : found;
         found = found == null ? ofMembers(member) : found;
         return found == null ? ofVacancy() : found;
+    }
+
+    /** Those against a vacancy that no operator can overrule. */
+    @Nullable
+    Objection ofConfirmedLoss(NodeId member) {
+        SlotTable table = ring.table();
+        if (!table.contains(member) || !health.apply(member).isDown()) {
+            return new Objection(member + (table.contains(member) ? " is not DOWN" : " owns no slots"), STATUS);
+        }
+        boolean last = IntStream.range(0, table.slots())
+                .anyMatch(slot ->
+                        table.owners(slot).stream().allMatch(owner -> owner.equals(member) || ring.isVacant(owner)));
+        return last
+                ? new Objection("it has the last disk of some slots", "kvctl cluster replace " + member + " --unsafe")
+                : null;
     }
 
     /** An operator is at work, whose plan an automatic one would change. */
@@ -63,7 +78,7 @@ final class LossChecks {
         for (Bucket bucket : buckets) {
             // The other owners may then lack an acknowledged write, or the former disk may answer a read alone
             // (rules.md Y2).
-            if (Math.min(bucket.r(), bucket.w()) < 2) {
+            if (stopsReplacements(bucket)) {
                 return new Objection(
                         "the bucket " + bucket.name() + " has R=" + bucket.r() + " and W=" + bucket.w()
                                 + ", so only an operator may give up a disk",
@@ -83,6 +98,10 @@ final class LossChecks {
         return ofRows(member);
     }
 
+    static boolean stopsReplacements(Bucket bucket) {
+        return Math.min(bucket.r(), bucket.w()) < 2;
+    }
+
     /** A row has at most one position without its data (rules.md Y4). */
     private @Nullable Objection ofRows(NodeId member) {
         SlotTable table = ring.table();
@@ -97,14 +116,8 @@ final class LossChecks {
         if (!restoring.isEmpty()) {
             return new Objection("the slots of a replaced node are still being restored", TRANSFERS);
         }
-        for (NodeId vacant : ring.vacant()) {
-            if (!vacant.equals(member)
-                    && IntStream.range(0, table.slots())
-                            .anyMatch(slot -> table.owns(member, slot) && table.owns(vacant, slot))) {
-                return new Objection("it shares slots with " + vacant + ", which is vacant", STATUS);
-            }
-        }
-        return null;
+        String shared = gate.objectionTo(member);
+        return shared == null ? null : new Objection(shared, STATUS);
     }
 
     /** Every other member must be known to have all its data. */

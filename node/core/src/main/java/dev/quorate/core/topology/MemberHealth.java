@@ -22,11 +22,16 @@ public record MemberHealth(
     static final MemberHealth UNKNOWN = new MemberHealth(Liveness.UNCERTAIN, 0, null);
 
     boolean isAlive() {
-        return liveness == Liveness.ALIVE;
+        return liveness == Liveness.ALIVE && !diskHangs();
     }
 
+    /** A member whose disk hangs answers gossip, but is of no more use than one that is down (rules.md Y15). */
     boolean isDown() {
-        return liveness == Liveness.DOWN;
+        return liveness == Liveness.DOWN || diskHangs();
+    }
+
+    private boolean diskHangs() {
+        return work != null && work.diskHangs();
     }
 
     Work.NodeCondition condition() {

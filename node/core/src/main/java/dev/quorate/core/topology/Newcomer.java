@@ -8,6 +8,7 @@ import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node that wants to join, as it describes itself. The constructor refuses values that the ring must not hold: labels are not empty and have at most
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
  * @param clientAddress host and port where clients will reach it; the other addresses likewise
  * @param level the highest that its release supports
  * @param release of its software, for people; empty if it names none
+ * @param former the member whose data it has set aside; null if there is none
  */
 public record Newcomer(
         String uuid,
@@ -28,7 +30,8 @@ public record Newcomer(
         String peerAddress,
         String adminAddress,
         int level,
-        String release) {
+        String release,
+        @Nullable NodeId former) {
     /** Limit for a label, an address or a uuid. Every node stores those of all members for ever. */
     public static final int MAX_TEXT_BYTES = 255;
 
@@ -57,7 +60,18 @@ public record Newcomer(
             String clientAddress,
             String peerAddress,
             String adminAddress) {
-        this(uuid, weight, datacenter, rack, host, clientAddress, peerAddress, adminAddress, Feature.LATEST_LEVEL, "");
+        this(
+                uuid,
+                weight,
+                datacenter,
+                rack,
+                host,
+                clientAddress,
+                peerAddress,
+                adminAddress,
+                Feature.LATEST_LEVEL,
+                "",
+                null);
     }
 
     /** With the weight and the labels that it asks for. */

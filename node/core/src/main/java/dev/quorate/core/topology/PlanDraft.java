@@ -65,6 +65,8 @@ final class PlanDraft {
     /** The members that are down, also those that the plan removes. */
     final SortedSet<NodeId> down;
 
+    final DiskGate gate;
+
     final List<Bucket> buckets;
     private @Nullable SlotPlan target;
 
@@ -78,6 +80,7 @@ final class PlanDraft {
                 .map(NodeEntry::id)
                 .filter(scope.isDown().or(ring::isVacant))
                 .toList());
+        this.gate = new DiskGate(ring, down::contains, scope.reports());
     }
 
     /** The result of drafting. */

@@ -19,9 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param beside changes that are not staged; each takes the place of a staged one of its node
  * @param isDown whether the members agree that one of them does not run
  * @param disks of the members whose sizes are known
+ * @param reports say which owners can restore the slots of a dead node
  */
 public record PlanScope(
-        SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown, SortedMap<NodeId, DiskUse> disks) {
+        SortedMap<NodeId, StagedChange> beside,
+        Predicate<NodeId> isDown,
+        SortedMap<NodeId, DiskUse> disks,
+        DiskReports reports) {
     /** All staged changes, and no others. */
     public static final PlanScope STAGED = new PlanScope(Collections.emptySortedMap(), node -> false);
 
@@ -38,9 +42,24 @@ public record PlanScope(
         this(beside, isDown, Collections.emptySortedMap());
     }
 
+    /** A scope in which each member that runs has its data. */
+    public PlanScope(
+            SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown, SortedMap<NodeId, DiskUse> disks) {
+        this(beside, isDown, disks, DiskReports.NOT_ASKED);
+    }
+
+    public PlanScope with(DiskReports answered) {
+        return new PlanScope(beside, isDown, disks, answered);
+    }
+
+    /** Whether the plan would give up a disk. */
+    public boolean replacesAny(RingState ring) {
+        return asked(ring).values().stream().anyMatch(StagedChange.Replace.class::isInstance);
+    }
+
     /** For an operator who overrides the limit of the disks. The id of the plan stays the same. */
     public PlanScope ignoringDisks() {
-        return new PlanScope(beside, isDown);
+        return new PlanScope(beside, isDown).with(reports);
     }
 
     /** Why a change of the request cannot be made to this ring; null if all can. */

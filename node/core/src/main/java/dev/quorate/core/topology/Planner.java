@@ -84,6 +84,8 @@ final class Planner {
         if (!draft.shortOfSurvivors.isEmpty()) {
             Rejection tooFew = Rejection.of(Reason.TOO_FEW_SURVIVORS).with("slots", draft.shortOfSurvivors.toString());
             List<NodeId> missed = new Survivors(draft).missed();
+            List<NodeId> unready = new Survivors(draft).unready();
+            tooFew = unready.isEmpty() ? tooFew : tooFew.with("unready", unready);
             return new Step.Not(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
         }
         List<RingPlan.Overfill> overfills = DiskRoom.overfills(draft, scope.disks());
@@ -357,10 +359,12 @@ final class Planner {
             warnings.addAll(GrowthPlanning.warnings(draft, buckets(ring)));
             warnings.addAll(DatacenterWarnings.of(draft, buckets(draft.ring)));
             List<NodeId> missed = new Survivors(draft).missed();
+            List<NodeId> unready = new Survivors(draft).unready();
             draft.shortOfSurvivors.forEach((node, slots) -> {
                 RingPlan.Warning tooFew = RingPlan.Warning.of(RingPlan.Warning.Concern.TOO_FEW_SURVIVORS)
                         .with("node", node)
                         .with("slots", slots);
+                tooFew = unready.isEmpty() ? tooFew : tooFew.with("unready", unready);
                 warnings.add(missed.isEmpty() ? tooFew : tooFew.with("down", missed));
             });
             draft.removed.forEach((node, replace) -> {

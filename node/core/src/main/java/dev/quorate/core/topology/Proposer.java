@@ -127,6 +127,12 @@ final class Proposer {
         }
     }
 
+    /** Ties what {@code later} submits to the present caller too. */
+    <T> Consumer<T> forSameCaller(Consumer<T> later) {
+        Predicate<RingState> isAdmin = callerIsAdmin;
+        return isAdmin == null ? later : value -> askedBy(isAdmin, () -> later.accept(value));
+    }
+
     private static Change onlyIf(Predicate<RingState> isAdmin, Change change) {
         return ring -> {
             Change.Step step = change.on(ring);

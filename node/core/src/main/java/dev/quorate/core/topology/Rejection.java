@@ -43,7 +43,8 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         PLAN_IMPOSSIBLE,
         /**
          * A dead node's slots have too few other owners to be sure that no acknowledged write is missed, and the change was not staged as
-         * unsafe. With W=1 there are always too few. Owners that are down do not count, and "down" names them.
+         * unsafe. With W=1 there are always too few. Owners that are down do not count, and "down" names them. Nor do those that refill or do not
+         * answer, which "unready" names.
          */
         TOO_FEW_SURVIVORS,
         /** The plan would take "nodes" beyond 85 % of their disks. The "fullest" of them would hold "peak_mib" of "disk_mib". */
@@ -68,7 +69,7 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         MEMBERS_NOT_UPGRADED,
         /** The node that wants to join does not support the level of the ring. */
         RELEASE_TOO_OLD,
-        /** The node that wants to join has the peer address of a member whose place it may not take now; "because" says why. */
+        /** The node that wants to join has the peer address of a member whose place it may not take now; "because" says why, and "confirm" has the command that accepts the loss. */
         ADDRESS_IN_USE,
         /** The link cannot be added or removed; the detail "because" has the cause and the next step. */
         LINK_REFUSED,

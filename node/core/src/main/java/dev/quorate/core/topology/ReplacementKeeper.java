@@ -2,6 +2,7 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
@@ -28,6 +29,9 @@ public final class ReplacementKeeper {
 
         /** The scope of a plan with these further changes. */
         PlanScope planScope(SortedMap<NodeId, StagedChange> beside);
+
+        /** Asks the members about their disks. {@code then} is called once. */
+        void askDisks(Consumer<DiskReports> then);
     }
 
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -75,11 +79,34 @@ public final class ReplacementKeeper {
                 () -> overdue(health())
                         .filter(member -> !ring().isVacant(member))
                         .count());
+        metrics.gauge(
+                "members_lost",
+                "Members that the cluster has removed by itself, and for which no machine has joined",
+                () -> LostMachines.of(ring()).size());
+        metrics.gauge(
+                "members_down_together",
+                "Members that are down, if they are several and so none is replaced",
+                this::downTogether);
         context.ring().onChange((before, now) -> tickIfNeeded());
     }
 
     private RingState ring() {
         return context.ring().state();
+    }
+
+    private long downTogether() {
+        long down = ring().withDisks().stream()
+                .map(health())
+                .filter(MemberHealth::isDown)
+                .count();
+        return ring().scaling().replaces() && down > 1 ? down : 0;
+    }
+
+    /** The buckets whose quorums keep the cluster from replacing any member (rules.md Y2). */
+    public List<Bucket> stoppingBuckets() {
+        return planner.buckets(ring()).stream()
+                .filter(LossChecks::stopsReplacements)
+                .toList();
     }
 
     public void start() {
@@ -116,8 +143,8 @@ public final class ReplacementKeeper {
         return member -> all.getOrDefault(member, MemberHealth.UNKNOWN);
     }
 
-    private AutoReplacement judge(Function<NodeId, MemberHealth> health) {
-        return new AutoReplacement(ring(), health, planner, members::planScope);
+    private AutoReplacement judge(Function<NodeId, MemberHealth> health, DiskReports reports) {
+        return new AutoReplacement(ring(), health, planner, members::planScope, reports);
     }
 
     private void act(Function<NodeId, MemberHealth> health) {
@@ -126,18 +153,33 @@ public final class ReplacementKeeper {
             return;
         }
         nextChoiceTick = ticks + TICKS_BETWEEN_CHOICES;
-        AutoReplacement judge = judge(health);
+        AutoReplacement judge = judge(health, DiskReports.NOT_ASKED);
         for (NodeId member : overdue) {
-            AutoReplacement.Choice choice = judge.about(member);
-            RingState next = choice.next();
-            if (next != null) {
-                commit(next, (choice.remedy().action() == Action.REPLACE ? replaced : vacated)::increment);
+            if (judge.about(member).next() != null) {
+                proposing = true;
+                members.askDisks(reports -> giveUp(member, reports));
                 return;
             }
         }
         RingState readmitted = judge.readmission();
         if (readmitted != null) {
             commit(readmitted, () -> {});
+        }
+    }
+
+    /** Chooses again, with what the members have just said. One that works now is never given up (rules.md Y15). */
+    private void giveUp(NodeId member, DiskReports reports) {
+        proposing = false;
+        Function<NodeId, MemberHealth> health = health();
+        if (!ring().scaling().replaces()
+                || reports.works(member)
+                || overdue(health).noneMatch(member::equals)) {
+            return;
+        }
+        AutoReplacement.Choice choice = judge(health, reports).about(member);
+        RingState next = choice.next();
+        if (next != null) {
+            commit(next, (choice.remedy().action() == Action.REPLACE ? replaced : vacated)::increment);
         }
     }
 
@@ -200,12 +242,16 @@ public final class ReplacementKeeper {
     private Remedy remedy(NodeId member, Function<NodeId, MemberHealth> health) {
         return ring().scaling().replaces()
                 ? remedies.computeIfAbsent(
-                        member, absent -> judge(health).about(member).remedy())
+                        member,
+                        absent -> judge(health, DiskReports.NOT_ASKED)
+                                .about(member)
+                                .remedy())
                 : TURNED_OFF;
     }
 
-    /** Gives up the disk of a member that is down, if no acknowledged write is lost by that. */
-    public void vacate(NodeId member, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(AutoReplacement.vacate(member, health(), planner), timeout, done);
+    /** Gives up the disk of a member that is down, if no acknowledged write is lost by that or {@code unsafe} accepts the loss. */
+    public void vacate(NodeId member, boolean unsafe, Duration timeout, Consumer<ChangeOutcome> done) {
+        members.askDisks(proposer.forSameCaller(reports ->
+                proposer.submit(AutoReplacement.vacate(member, unsafe, health(), reports, planner), timeout, done)));
     }
 }

@@ -66,6 +66,7 @@ final class RingHousekeeper {
     private int ticksBehind;
     private long floorWantedAbove = -1;
     private ToLongFunction<NodeId> announcedRing = node -> 0;
+    private Predicate<NodeId> diskHangs = node -> false;
     /**
      * The last ring in which the leaders of the slots were found to be balanced, so that this is not computed again
      * every second.
@@ -89,11 +90,15 @@ final class RingHousekeeper {
         announcedRing = announced;
     }
 
+    void watchDisks(Predicate<NodeId> hangs) {
+        diskHangs = hangs;
+    }
+
     void start() {
         context.timers().after(TICK, this::tick);
     }
 
-    /** The reachable voter with the lowest id; null if this node reaches no voter. */
+    /** The reachable voter with the lowest id whose disk does not hang; null if there is none. */
     @Nullable
     NodeId leadingVoter() {
         List<NodeId> turns = byTurn();
@@ -103,6 +108,7 @@ final class RingHousekeeper {
     private List<NodeId> byTurn() {
         SortedSet<NodeId> voters = new TreeSet<>(keeper.state().voters());
         voters.removeIf(voter -> !voter.equals(self) && !context.peers().reachable(voter));
+        voters.removeIf(diskHangs);
         return List.copyOf(voters);
     }
 

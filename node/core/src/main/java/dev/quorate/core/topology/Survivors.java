@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /**
  * The owners from which a plan restores the slots of dead nodes. An owner that is down is no survivor: it may never return, while the replaced node may,
- * and would then be refused with the only copy of a write (rules.md A18). Pure.
+ * and would then be refused with the only copy of a write (rules.md A18). Nor is one that refills the slot, or does not answer. Pure.
  */
 final class Survivors {
     private final PlanDraft draft;
@@ -37,6 +37,16 @@ final class Survivors {
         return owners.stream().filter(draft.down::contains).toList();
     }
 
+    /** The owners of those slots that are not down, but have not confirmed that they have the data. */
+    List<NodeId> unready() {
+        return shortSteps().stream()
+                .flatMap(step -> holders(step, Integer.MAX_VALUE).stream()
+                        .filter(holder -> !draft.down.contains(holder) && !draft.gate.hasData(holder, step.slot())))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Whether keys of the bucket are lost for certain. An owner that is down still has its keys. */
     boolean noneLeft(Bucket bucket) {
         return draft.steps.stream()
@@ -54,7 +64,7 @@ final class Survivors {
 
     private boolean isShort(DraftStep step, Bucket bucket) {
         long survivors = holders(step, bucket.n()).stream()
-                .filter(owner -> !draft.down.contains(owner))
+                .filter(owner -> draft.gate.hasData(owner, step.slot()))
                 .count();
         return step.position() < bucket.n() && survivors < bucket.fence();
     }

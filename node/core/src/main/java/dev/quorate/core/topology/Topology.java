@@ -137,6 +137,11 @@ public final class Topology {
         housekeeper.watchRings(announcedRing);
     }
 
+    /** Tells which members have announced that their disks hang. They could store no ring, and so do not lead the voters. */
+    public void watchDisks(Predicate<NodeId> hangs) {
+        housekeeper.watchDisks(hangs);
+    }
+
     /** Until this is called, no ring is adopted whose floor is above the stored one. */
     public void diskLoaded(boolean withRecords) {
         keeper.diskLoaded(withRecords);
@@ -264,13 +269,28 @@ public final class Topology {
      * keeps its id, and one with the peer address of a member that is down takes that member's place. {@link RingState#withDisk}
      * finds its entry in the committed state.
      */
-    public void admit(Newcomer newcomer, Predicate<NodeId> isDown, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(Admissions.admit(newcomer, isDown), timeout, done);
+    public void admit(
+            Newcomer newcomer,
+            Predicate<NodeId> isDown,
+            DiskReports reports,
+            Duration timeout,
+            Consumer<ChangeOutcome> done) {
+        proposer.submit(Admissions.admit(newcomer, isDown, reports), timeout, done);
+    }
+
+    /** Whether {@link #admit} needs reports, because the node would take the place of a disk. */
+    public boolean wouldDisplace(Newcomer newcomer, Predicate<NodeId> isDown) {
+        return Admissions.displaces(newcomer, state(), isDown);
     }
 
     /** The changes that {@code submitting} begins are refused unless their caller is an admin in the ring that they would change. */
     public void askedBy(Predicate<RingState> isAdmin, Runnable submitting) {
         proposer.askedBy(isAdmin, submitting);
+    }
+
+    /** Extends the present {@link #askedBy} to a step that runs later. */
+    public <T> Consumer<T> forSameCaller(Consumer<T> later) {
+        return proposer.forSameCaller(later);
     }
 
     /** Stages a change of one node and replaces the one staged before. It takes effect when a plan is committed. */

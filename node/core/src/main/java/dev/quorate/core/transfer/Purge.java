@@ -107,7 +107,8 @@ final class Purge {
             end();
             return;
         }
-        if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) != null) {
+        if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) != null
+                || local.loneWrites().awaitRescue()) {
             node.timers().after(WHILE_REFUSED, () -> page(range));
             return;
         }

@@ -297,6 +297,23 @@ public final class CausalContext {
         return kept.finish();
     }
 
+    /** The same context, except that it does not cover this dot. */
+    public CausalContext without(Dot dot) {
+        int entry = entryCovering(dot);
+        if (entry < 0) {
+            return this;
+        }
+        boolean[] dropped = new boolean[actors.length];
+        dropped[entry] = true;
+        CausalContext rest = withoutEntries(dropped, 1);
+        if (firstOf(entry) < dot.sequence()) {
+            rest = rest.withInterval(dot.actor(), firstOf(entry), dot.sequence() - 1, secondsOf(entry));
+        }
+        return lastOf(entry) > dot.sequence()
+                ? rest.withInterval(dot.actor(), dot.sequence() + 1, lastOf(entry), secondsOf(entry))
+                : rest;
+    }
+
     /** Whether the union with the other would be this, times included. */
     boolean includes(CausalContext other) {
         if (other == this) {

@@ -62,6 +62,11 @@ public record CounterState(Tally added, Tally deleted, SortedMap<Integer, Tally>
         return with(added.without(expired), gone);
     }
 
+    /** Whether it has a copy of each share of the other state that is as long. A sum proves nothing about a disk that was not asked before the folding. */
+    public boolean hasSharesOf(CounterState other) {
+        return added.hasSharesOf(other.added) && deleted.hasSharesOf(other.deleted);
+    }
+
     /** With other tallies. What they have deleted does not stay scheduled, so a counter does not fill up with scheduled deletes. */
     CounterState with(Tally otherAdded, Tally otherDeleted) {
         if (scheduled.isEmpty()) {

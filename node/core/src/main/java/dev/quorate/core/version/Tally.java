@@ -147,6 +147,10 @@ public record Tally(List<Share> shares, List<Sum> sums) {
                 || cutOf(share.cluster()).covers(share);
     }
 
+    boolean hasSharesOf(Tally other) {
+        return other.shares.stream().allMatch(new Tally(shares, List.of())::contains);
+    }
+
     /** The sum of the cut's cluster, and its shares below the cut. */
     Tally below(Cut cut) {
         return new Tally(

@@ -70,6 +70,8 @@ public final class MethodRights {
         admin("NodeService", Need.AUDITED, "CompactNode");
         admin("RepairService", Need.ADMIN, "GetRepairStatus");
         admin("RepairService", Need.AUDITED, "StartRepair", "AcceptLoss");
+        admin("RescueService", Need.ADMIN, "ListRescuedWrites");
+        admin("RescueService", Need.AUDITED, "ApplyRescuedWrites", "DiscardRescuedWrites");
         admin("SecurityService", Need.ADMIN, "GetSecurity");
         admin("SecurityService", Need.AUDITED, "SecureCluster");
         admin("SnapshotService", Need.ADMIN, "AwaitSnapshot", "ListSnapshots");

@@ -11,6 +11,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
@@ -28,6 +29,8 @@ import dev.quorate.server.grpc.admin.InspectGrpcService;
 import dev.quorate.server.grpc.admin.LinkGrpcService;
 import dev.quorate.server.grpc.admin.NodeGrpcService;
 import dev.quorate.server.grpc.admin.RepairGrpcService;
+import dev.quorate.server.grpc.admin.RescueGrpcService;
+import dev.quorate.server.grpc.admin.RescuedWrites;
 import dev.quorate.server.grpc.admin.SecurityGrpcService;
 import dev.quorate.server.grpc.admin.SnapshotGrpcService;
 import dev.quorate.server.grpc.admin.UserGrpcService;
@@ -39,10 +42,12 @@ import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
 import dev.quorate.server.metrics.NodeMetrics;
 import dev.quorate.server.storage.FormerData;
+import dev.quorate.server.storage.RescueFiles;
 import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.storage.snapshot.PartRestore;
 import dev.quorate.server.system.Daemons;
+import dev.quorate.server.system.FormerNodeFile;
 import dev.quorate.server.system.FounderFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
@@ -105,6 +110,8 @@ public final class NodeProcess implements AutoCloseable {
     private final PeerNetwork network;
     private final NodeMonitoring monitoring;
     private final WarmUp warmUp;
+    private final RescueFiles rescueFiles;
+    private final RescuedWrites rescued;
     private final Server admin;
 
     // By loop.
@@ -160,20 +167,32 @@ public final class NodeProcess implements AutoCloseable {
                 return new NodeProcess(this, loop);
             } catch (FormerMember former) {
                 loop.stop();
-                return runWithout(former.node, former.fate);
+                return runWithout(former.node, former.fate, former.files);
+            } catch (RefusedDisk refused) {
+                loop.stop();
+                long keys =
+                        DiskRescue.run(settings.storage(), refused.files, fatal).keys();
+                throw new IdentityException(
+                        refused.getMessage() + " The writes of " + keys
+                                + " keys may be only on this disk. Keep the folder " + refused.files.folder()
+                                + ": a member that starts with it in its storage.dir offers them to 'kvctl rescue'.",
+                        refused);
             } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
                 loop.stop();
                 throw failed;
             }
         }
 
-        /** Sets the data of that node aside first. */
-        NodeProcess runWithout(NodeId former, FormerData.Fate fate)
+        /** Sets the data of that node aside first, after a rescue of the writes that only it has. */
+        NodeProcess runWithout(NodeId former, FormerData.Fate fate, RescueFiles files)
                 throws IOException, IdentityException, InterruptedException {
+            boolean allRescued = fate == FormerData.Fate.LEFT
+                    || DiskRescue.run(settings.storage(), files, fatal).complete();
+            FormerNodeFile.write(settings.storage().directory(), former);
             if (settings.origin() instanceof NodeSettings.Founding founding) {
                 FounderFile.write(settings.storage().directory(), founding.node());
             }
-            FormerData.moveAside(settings.storage().directory(), former, fate);
+            FormerData.moveAside(settings.storage().directory(), former, allRescued ? fate : FormerData.Fate.REMOVED);
             return run();
         }
     }
@@ -185,9 +204,24 @@ public final class NodeProcess implements AutoCloseable {
         private final transient NodeId node;
         private final FormerData.Fate fate;
 
-        FormerMember(NodeId node, FormerData.Fate fate) {
+        private final transient RescueFiles files;
+
+        FormerMember(NodeId node, FormerData.Fate fate, RescueFiles files) {
             this.node = node;
             this.fate = fate;
+            this.files = files;
+        }
+    }
+
+    /** The cluster no longer wants a data directory with lone writes, and the node waits for an operator. */
+    private static final class RefusedDisk extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient RescueFiles files;
+
+        RefusedDisk(String why, RescueFiles files) {
+            super(why);
+            this.files = files;
         }
     }
 
@@ -230,6 +264,9 @@ public final class NodeProcess implements AutoCloseable {
             adapters.forEach(each -> undo.push(() -> each.context.loop().execute(each::close)));
             ServerContext context = adapters.get(0).context;
             this.core = onLoop(() -> newCore(cluster, timing.lifecycle()));
+            this.rescueFiles = new RescueFiles(settings.storage().directory(), cluster.clusterId());
+            this.rescued = new RescuedWrites(rescueFiles, core, loop);
+            undo.push(rescued::close);
             AddressBook addressBook = new AddressBook(
                     settings, self, identity.nodeUuid(), core.whole().ring());
             this.monitoring =
@@ -278,6 +315,7 @@ public final class NodeProcess implements AutoCloseable {
                     self, settings.storage(), () -> storage.space().usedBytes(), core, loop);
             runOnLoop(() -> {
                 replaced.watch(metrics);
+                rescued.start(metrics);
                 // No peer may have been reached so far, and a node that is cut off later can be replaced while it runs.
                 network.onDismissal(() -> startsOverAs(true).ifPresent(dismissed::complete));
             });
@@ -318,8 +356,8 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    private List<BindableService> adminServices(
-            ClusterSettings cluster, AddressBook addressBook, IdentityFile identity) {
+    private List<BindableService> adminServices(ClusterSettings cluster, AddressBook addressBook, IdentityFile identity)
+            throws InterruptedException {
         LoopAdapters first = adapters.get(0);
         ServerContext context = first.context;
         long transferBytesPerSecond = settings.transfer().bytesPerSecond();
@@ -329,9 +367,15 @@ public final class NodeProcess implements AutoCloseable {
         return new ExpectedCluster(cluster.clusterId(), self.toString())
                 .before(
                         changes.around(new ClusterGrpcService(
-                                cluster, addressBook::nodes, storage::stats, transferBytesPerSecond, core)),
+                                cluster,
+                                addressBook::nodes,
+                                storage::stats,
+                                transferBytesPerSecond,
+                                rescued::keys,
+                                core)),
                         new InspectGrpcService(core, context.defects()),
                         new RepairGrpcService(self, core),
+                        onLoop(() -> new RescueGrpcService(rescued, first.metrics)),
                         changes.around(new BucketGrpcService(core)),
                         new AutoscaleGrpcService(
                                 self, core.whole(), core.whole().clock()),
@@ -427,13 +471,27 @@ public final class NodeProcess implements AutoCloseable {
         await("report its health", health::start);
     }
 
-    private void requireWelcome(ClusterSettings cluster) throws FormerMember, IdentityException, InterruptedException {
+    private void requireWelcome(ClusterSettings cluster)
+            throws FormerMember, RefusedDisk, IdentityException, InterruptedException {
         RingState ring = onLoop(core.whole().ring()::state);
         // Read first: a refusal that arrives in between must not end the start as an error.
         String refused = onLoop(network::goneBecause);
         Optional<FormerData.Fate> former = onLoop(() -> startsOverAs(false));
         if (former.isPresent()) {
-            throw new FormerMember(self, former.get());
+            throw new FormerMember(self, former.get(), rescueFiles);
+        }
+        boolean givenUp = onLoop(() -> network.dismissal(false))
+                .filter(dismissal -> dismissal.status() != NodeStatus.LEFT)
+                .isPresent();
+        if (givenUp
+                && (ring.isGone(self) || !refused.isEmpty())
+                && sum(index -> core.shards().get(index).replica().loneWrites().isNoted() ? 1 : 0) > 0) {
+            throw new RefusedDisk(
+                    refused.isEmpty()
+                            ? "NODE_REMOVED: " + self
+                                    + " was removed from the cluster: start it with 'join' and an empty storage.dir."
+                            : refused,
+                    rescueFiles);
         }
         ClusterSettingsLoader.requireMember(cluster, ring);
         if (!refused.isEmpty()) {
@@ -459,7 +517,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         LOG.warn("the cluster no longer wants the data of {}, so the node starts again with an empty disk", self);
         close();
-        return start.runWithout(self, fate);
+        return start.runWithout(self, fate, rescueFiles);
     }
 
     private boolean serves() {
@@ -537,6 +595,7 @@ public final class NodeProcess implements AutoCloseable {
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);
         clients.forEach(Server::shutdown);
         admin.shutdown();
+        rescued.close();
         awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
         // The last writes may not have left for their spare owners yet.
         Thread.sleep(2 * PeerTransport.DEFERRAL.toMillis());

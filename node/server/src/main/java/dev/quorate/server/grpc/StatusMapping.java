@@ -123,6 +123,11 @@ public final class StatusMapping {
         return isNotFounded(thrown) && detailOf(thrown, "obstacle").isEmpty();
     }
 
+    /** Whether a node with an empty disk has to wait until the other owners have their data, or an operator confirms the loss. */
+    public static boolean awaitsOtherOwners(Throwable thrown) {
+        return !detailOf(thrown, "confirm").isEmpty();
+    }
+
     public static Status seedsUnavailable(String problems) {
         return status(
                 unavailable(
@@ -251,8 +256,12 @@ public final class StatusMapping {
                         + ". Nothing was changed: add more nodes, or let fewer nodes leave.");
             case TOO_FEW_SURVIVORS ->
                 refused("Too few other owners are left to guarantee that no acknowledged write is lost" + why
-                        + ". Nothing was changed: start " + d.or("down", "them")
-                        + " again, or stage the replacement as unsafe.");
+                        + ". Nothing was changed: "
+                        + (rejection.details().containsKey("unready")
+                                        && !rejection.details().containsKey("down")
+                                ? "wait until the status shows " + d.or("unready", "them") + " as READY"
+                                : "start " + d.or("down", "them") + " again")
+                        + ", or stage the replacement as unsafe.");
             case NO_ROOM ->
                 refused(
                         "Nothing was changed, because " + lackOfRoom(rejection.details())
@@ -281,8 +290,13 @@ public final class StatusMapping {
             case ADDRESS_IN_USE ->
                 unavailable(
                         1000,
-                        "A member has this peer address" + why
-                                + ". A node with a new disk takes its place once it is DOWN, and no other owner of its slots is. Under another address the node joins as a new one.");
+                        rejection.details().containsKey("confirm")
+                                ? "This node has an empty directory and the address of " + d.or("node", "a member")
+                                        + ", whose disk may hold the only copy of some writes: " + d.or("because", "")
+                                        + ". Nothing was changed, and the node waits. Start it with its former directory if that still exists. To accept the loss, run '"
+                                        + d.or("confirm", "") + "'."
+                                : "A member has this peer address" + why
+                                        + ". A node with a new disk takes its place once it is DOWN, and no other owner of its slots is. Under another address the node joins as a new one.");
             case RELEASE_TOO_OLD ->
                 refused("The cluster was upgraded to a level that the release of this node does not support" + why
                         + ": install the release of the other nodes.");

@@ -21,6 +21,7 @@ public final class NodeMetrics {
             "hint_passes",
             "hint_senders",
             "largest_leaf_records",
+            "lone_writes_noted",
             "link_buckets_not_carried",
             "link_clock_offset_millis",
             "link_lag_seconds",

@@ -116,6 +116,29 @@ class ReturningNodesTest {
         awaitAtAllOwners("before");
     }
 
+    @Test
+    void aNodeThatCannotAskForAdmissionStillRescuesItsWrites() throws Exception {
+        start(3);
+        put("before");
+        awaitAtAllOwners("before");
+        awaitNodes().until(() -> member(3).getRingVersion() == view().getRingVersion());
+        nodes.stop(1);
+        nodes.stop(2);
+        PutRequest.Builder alone = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("alone"));
+        alone.getOptionsBuilder().setW(1);
+        outlast(() -> nodes.kv(3).put(alone.build()));
+        nodes.stop(3);
+        nodes.startNode(1);
+        nodes.startNode(2);
+        awaitNodes().ignoreExceptions().until(() -> vacate("n3"));
+
+        assertThat(refusalOfThird(nodes.yaml(3).replace(TOKEN, ""))).contains("n3 is vacant", "kvctl rescue");
+        nodes.stop(1);
+        Files.move(folder.resolve("n3/data/rescued"), folder.resolve("n1/data/rescued"));
+        nodes.startNode(1);
+        assertThat(view().getRescuedKeys()).isOne();
+    }
+
     /** On a starved machine, the start may be complete before a peer has answered. */
     private NodeProcess returnOfThird() throws Exception {
         NodeProcess started = nodes.startNode(3);

@@ -4,10 +4,12 @@ import dev.quorate.core.NodeState;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Machines that stay away until the cluster gives them up. When one returns to a vacant place, this class does what its server would: it sets the data
@@ -15,6 +17,11 @@ import java.util.TreeMap;
  */
 final class Absences {
     private static final long LOOK_NANOS = 300_000_000L;
+
+    /** Long enough for a verdict. */
+    private static final long BETWEEN_STARTS_NANOS = 16_000_000_000L;
+
+    private static final long UNTIL_CRASH_NANOS = 3_000_000_000L;
 
     /** Until then, the process serves clients and meets peers with its former disk. */
     private static final double NOTICES_AT_A_LOOK = 0.3;
@@ -30,6 +37,7 @@ final class Absences {
     private final int otherOwners;
     // By machine: the latest disk with which it has asked for admission.
     private final SortedMap<Integer, SimDisk> emptyDisks = new TreeMap<>();
+    private final List<SimDisk> setAside = new ArrayList<>();
     private int disks;
 
     Absences(
@@ -69,11 +77,7 @@ final class Absences {
             }
             default -> {
                 room.end(machine, fault.intensity(), fault.pick() % 5 == 0);
-                yield () -> {
-                    if (machine.process() == null && !machine.isLost() && !awaitsAdmission(machine)) {
-                        room.start(machine);
-                    }
-                };
+                yield () -> restart(machine);
             }
         };
         chaos.later(fault, comeBack);
@@ -87,6 +91,27 @@ final class Absences {
                 }
             });
         }
+    }
+
+    void crashAgainAndAgain(SimMachine machine, Fault fault) {
+        for (long at = 0; at < fault.durationNanos(); at += BETWEEN_STARTS_NANOS + UNTIL_CRASH_NANOS) {
+            chaos.after(at, () -> room.end(machine, fault.intensity(), false));
+            chaos.after(at + BETWEEN_STARTS_NANOS, () -> restart(machine));
+        }
+    }
+
+    void restart(SimMachine machine) {
+        if (machine.process() == null && !machine.isLost() && !awaitsAdmission(machine)) {
+            room.start(machine);
+        }
+    }
+
+    /** Those that were set aside, and those of removed nodes. */
+    List<SimDisk> givenUpDisks() {
+        Stream<SimDisk> removed = room.machines().stream()
+                .filter(machine -> ring.wasRemoved(new NodeId(machine.number())))
+                .map(SimMachine::disk);
+        return Stream.concat(setAside.stream(), removed).toList();
     }
 
     private Runnable cutOff(SimMachine machine) {
@@ -125,6 +150,7 @@ final class Absences {
             }
             if (ring.isActive(machine.number()) && isRefused(machine, process) && random.chance(NOTICES_AT_A_LOOK)) {
                 room.stop(process);
+                setAside.add(machine.disk());
                 room.replaceDisk(machine, new SimDisk(), otherOwners);
                 room.end(machine, 1, false);
                 emptyDisks.put(machine.number(), machine.disk());

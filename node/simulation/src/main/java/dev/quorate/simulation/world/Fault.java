@@ -133,7 +133,11 @@ public record Fault(
         SNAPSHOT,
         /** A machine is dead, cut off or suspended, perhaps until the moment in which the cluster gives it up. */
         ABSENCE,
-        /** All machines report that their disks are 80 % full, although they take all writes. */
-        CROWDED_DISKS
+        /** All machines report that their disks are 96 % full, although they take all writes. */
+        CROWDED_DISKS,
+        /** A process crashes some seconds after each start, and is started again after a longer pause. */
+        CRASH_LOOP,
+        /** One machine after the other restarts with an empty directory, and refills slowly. One that is not admitted gets its disk back when the fault ends. */
+        WRONG_MOUNTS
     }
 }

@@ -109,6 +109,10 @@ final class Faults {
         return victims.get(machine - 1);
     }
 
+    List<SimDisk> givenUpDisks() {
+        return absences.givenUpDisks();
+    }
+
     /** Whether a client's request reaches the machine now. */
     boolean hearsClients(int machine) {
         return victim(machine).deafToClients == 0;
@@ -188,6 +192,8 @@ final class Faults {
             case OLD_COPY -> restoreOldCopy(machine, fault);
             case RECOVERED_COPY, SNAPSHOT -> recoverCopy(machine, fault);
             case ABSENCE -> absences.begin(machine, fault);
+            case CRASH_LOOP -> absences.crashAgainAndAgain(machine, fault);
+            case WRONG_MOUNTS -> new WrongMounts(world, calendar, room, ring, absences, fault).begin(machine);
             case CROWDED_DISKS -> {
                 room.crowdDisks(true);
                 calendar.later(fault, () -> room.crowdDisks(false));

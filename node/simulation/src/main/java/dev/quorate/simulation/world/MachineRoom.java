@@ -33,7 +33,7 @@ public final class MachineRoom {
 
     private static final double RUNS_WITH_MOVES = 0.3;
     private static final double MOVES = 0.4;
-    private static final Storage.Space CROWDED = new Storage.Space(80L << 30, 100L << 30);
+    private static final Storage.Space CROWDED = new Storage.Space(96L << 30, 100L << 30);
 
     /** A server tries to connect to all peers before it asks them about its disk. */
     private static final Duration CONNECTING = Duration.ofMillis(200);

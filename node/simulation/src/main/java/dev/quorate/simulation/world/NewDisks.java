@@ -38,10 +38,12 @@ final class NewDisks {
 
     /** The machine runs no process, and has an empty disk. */
     void join(SimMachine machine, String uuid, int firstTurn) {
+        ask(machine, machine.disk(), newcomer(machine, uuid), firstTurn);
+    }
+
+    static Newcomer newcomer(SimMachine machine, String uuid) {
         String host = "m" + machine.number();
-        Newcomer newcomer =
-                new Newcomer(uuid, 1, "dc", "rack", host, host + ":1", peerAddress(machine.number()), host + ":3");
-        ask(machine, machine.disk(), newcomer, firstTurn);
+        return new Newcomer(uuid, 1, "dc", "rack", host, host + ":1", peerAddress(machine.number()), host + ":3");
     }
 
     private boolean waits(SimMachine machine, SimDisk disk) {

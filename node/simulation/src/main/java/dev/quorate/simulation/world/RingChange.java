@@ -31,6 +31,8 @@ public record RingChange(int number, Command kind, long atNanos, int asked, int 
         /** The next step towards a link to the cluster with the number {@code other}: the upgrade, then the link itself. */
         LINK,
         /** The link to the cluster with the number {@code other} is removed. */
-        UNLINK
+        UNLINK,
+        /** A node moves to one of three racks of its datacenter. */
+        RELABEL
     }
 }

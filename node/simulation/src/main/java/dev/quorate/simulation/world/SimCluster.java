@@ -106,6 +106,13 @@ public final class SimCluster implements FaultyPaths.Host {
         return Absences.isMember(room.machine(machine), ring.latest());
     }
 
+    /** What the nodes whose disks the cluster has given up copy into their files when they return. */
+    public List<StoredRecord> rescuedWrites() {
+        return faults.givenUpDisks().stream()
+                .flatMap(disk -> disk.loneWrites().stream())
+                .toList();
+    }
+
     /** By the clock of that machine, with its skew but without an error. */
     public int nowSeconds(int machine) {
         return room.machine(machine).clock().nowSeconds();

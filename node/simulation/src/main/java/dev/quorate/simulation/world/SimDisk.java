@@ -1,14 +1,19 @@
 package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.replica.LoneNote;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The durable data on one machine's disk, which survives processes. */
@@ -47,6 +52,18 @@ public final class SimDisk {
             throw new IllegalStateException("no table " + table);
         }
         return content;
+    }
+
+    /** What a server rescues from this disk before it sets the data aside. */
+    List<StoredRecord> loneWrites() {
+        List<Storage.Entry> meta = table(Table.META).entrySet().stream()
+                .map(entry -> new Storage.Entry(entry.getKey(), entry.getValue()))
+                .toList();
+        return LoneNote.in(meta).stream()
+                .flatMap(note -> table(Table.DATA).values().stream()
+                        .map(new RecordCodec()::decode)
+                        .flatMap(record -> Stream.ofNullable(note.writesIn(record))))
+                .toList();
     }
 
     void apply(WriteBatch batch, long lastLsn) {

@@ -3,6 +3,7 @@ package dev.quorate.simulation.world;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -13,6 +14,7 @@ import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +80,13 @@ final class SimOperator {
                 stage(topology, node, new StagedChange.Replace(byOne ? new NodeId(change.other()) : null, false));
             }
             case WEIGHT -> stage(topology, node, new StagedChange.Weight(0.5 + 3 * change.amount()));
+            case RELABEL -> {
+                Member was = Objects.requireNonNull(ring.latest().node(node)).placement();
+                stage(
+                        topology,
+                        node,
+                        new StagedChange.Relabel(was.datacenter(), "rack" + (int) (3 * change.amount()), was.host()));
+            }
             case CANCEL -> topology.cancelAll(PATIENCE, this::happened);
             case SPLIT -> topology.split(PATIENCE, this::happened);
             case UPGRADE -> topology.upgrade(PATIENCE, outcome -> {});

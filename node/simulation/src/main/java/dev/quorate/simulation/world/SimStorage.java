@@ -93,6 +93,7 @@ public final class SimStorage implements Storage {
     private double slowness = 1;
     private long syncDelayNanos;
     private boolean stalled;
+    private boolean refillsSlowly;
     // The size of the group whose sync ends with the stall; 0 if there is none.
     private int stalledGroup;
     private @Nullable Pressure pressure;
@@ -169,11 +170,11 @@ public final class SimStorage implements Storage {
             value = flipped(value);
             readDamaged.add(key);
         }
-        // Every start looks for a change log. Where there is none, that takes no random number from the run.
-        boolean noChangeLog = value == null
+        // Every start looks for a change log and a note. Where there is none, that takes no random number from the run.
+        boolean usuallyAbsent = value == null
                 && table == Table.META
-                && ShardEntries.plainKey(key).utf8().startsWith("changes-");
-        if (noChangeLog || !random.chance(character.coldReads)) {
+                && (ShardEntries.plainKey(key).utf8().startsWith("changes-") || ShardEntries.LONE_NOTES.contains(key));
+        if (usuallyAbsent || !random.chance(character.coldReads)) {
             return SimFuture.<@Nullable Bytes>completed(world, value);
         }
         coldReads++;
@@ -334,7 +335,9 @@ public final class SimStorage implements Storage {
             };
         }
         boolean queueIsLong = kind == WriteKind.BACKGROUND && unsyncedBytes > MOST_BACKGROUND_BYTES;
-        return pressure == null && queueIsLong ? Pressure.OVERLOADED : pressure;
+        return pressure == null && (queueIsLong || (kind == WriteKind.BACKGROUND && refillsSlowly))
+                ? Pressure.OVERLOADED
+                : pressure;
     }
 
     private static long bytesOf(WriteBatch batch) {
@@ -441,6 +444,11 @@ public final class SimStorage implements Storage {
             endSyncAfter(0, stalledGroup);
             stalledGroup = 0;
         }
+    }
+
+    /** While this is set, no repair is stored, as if the node had hours of data to fetch before these records. */
+    void refillSlowly(boolean slowly) {
+        refillsSlowly = slowly;
     }
 
     /** What the node announces of its disk. It does not limit the writes. */

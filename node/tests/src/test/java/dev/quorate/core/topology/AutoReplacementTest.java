@@ -8,10 +8,12 @@ import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.peer.Work.NodeCondition;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -46,6 +48,7 @@ class AutoReplacementTest {
     private final SortedMap<NodeId, PlanScope.DiskUse> disks = new TreeMap<>();
     private Planner planner = planner(2, 2);
     private RingState ring;
+    private DiskReports reports = DiskReports.NOT_ASKED;
 
     @Test
     void theOthersTakeItsSlotsIfTheyHaveHostsAndRoom() {
@@ -159,7 +162,7 @@ class AutoReplacementTest {
                 test -> test.health.put(new NodeId(1), new MemberHealth(Liveness.ALIVE, 1, null))),
         UNREACHABLE(4, "n1 is not known", test -> test.health.put(new NodeId(1), MemberHealth.UNKNOWN)),
         Y4_RESTORED_SLOTS_ARE_IGNORED(6, "the slots of a replaced node", test -> test.plan(Move.MoveKind.RECOVER)),
-        Y4_VACANT_MEMBERS_ARE_IGNORED(3, "shares slots with n1", test -> test.vacate(new NodeId(1))),
+        Y4_VACANT_MEMBERS_ARE_IGNORED(3, "n1 shares slots with it and is vacant", test -> test.vacate(new NodeId(1))),
         MOVING(4, "1 transfers", test -> {
             test.ring
                     .withDisks()
@@ -189,7 +192,8 @@ class AutoReplacementTest {
 
         assertThat(choice().next()).isNull();
         assertThat(choice().remedy().reason()).contains(doubt.reason);
-        assertThat(AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring))
+        assertThat(AutoReplacement.vacate(DEAD, false, this::healthOf, reports, planner)
+                        .on(ring))
                 .as("an operator's command")
                 .isInstanceOfSatisfying(
                         Step.Not.class,
@@ -209,12 +213,16 @@ class AutoReplacementTest {
     void anOperatorMayVacateOnlyAMemberThatIsDown() {
         cluster(3);
 
-        assertThat(AutoReplacement.vacate(OTHER, this::healthOf, planner).on(ring))
+        assertThat(AutoReplacement.vacate(OTHER, false, this::healthOf, reports, planner)
+                        .on(ring))
                 .isInstanceOf(Step.Not.class);
-        ring = ((Step.To) AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring)).next();
+        ring = ((Step.To) AutoReplacement.vacate(DEAD, false, this::healthOf, reports, planner)
+                        .on(ring))
+                .next();
 
         assertThat(ring.vacant()).containsExactly(DEAD);
-        assertThat(AutoReplacement.vacate(DEAD, this::healthOf, planner).on(ring))
+        assertThat(AutoReplacement.vacate(DEAD, false, this::healthOf, reports, planner)
+                        .on(ring))
                 .isEqualTo(Step.Done.INSTANCE);
     }
 
@@ -243,12 +251,97 @@ class AutoReplacementTest {
     }
 
     @Test
-    void aVacantMemberDoesNotHoldUpTheNextDiskOfAnother() {
+    void aVacantMemberHoldsUpTheNextDiskOfAnotherButGetsItsOwn() {
         cluster(4);
         vacate(DEAD);
         health.put(OTHER, DOWN);
+        assertThat(admission(machine("m2", "r", "new")).toString()).contains("n3 shares slots with it and is vacant");
+        assertThat(admit("m3", "r")).isEqualTo(DEAD);
+    }
 
-        assertThat(admit("m2", "r")).isEqualTo(OTHER);
+    @Test
+    void anEmptyDiskNeedsTheWordOfThePresentDisksOfAllOtherOwners() {
+        cluster(3);
+        PeerReply.DiskReport whole = new PeerReply.DiskReport(5, List.of(), false);
+        Newcomer empty = machine("m3", "r", "new");
+        reports = new DiskReports(ring, new TreeMap<>(Map.of(new NodeId(1), whole)));
+        assertThat(admission(empty).toString())
+                .as("without an answer")
+                .contains("n2 shares slots with it and has not confirmed");
+
+        reports = new DiskReports(ring, new TreeMap<>(Map.of(new NodeId(1), whole, OTHER, whole)));
+        change(edit -> edit.paused(true));
+        assertThat(admission(empty)).isInstanceOf(Step.To.class);
+
+        change(edit ->
+                edit.node(machine("m2", "r", "another").entry(ring.node(OTHER).placement(), NodeStatus.NORMAL)));
+        assertThat(admission(empty)).as("with the answer of a former disk").isInstanceOf(Step.Not.class);
+    }
+
+    @Test
+    void notEvenAnOperatorVacatesTheLastDisk() {
+        cluster(3);
+        vacate(new NodeId(1));
+        vacate(OTHER);
+        assertThat(AutoReplacement.vacate(DEAD, true, this::healthOf, reports, planner)
+                        .on(ring)
+                        .toString())
+                .contains("the last disk");
+    }
+
+    @Test
+    void theOnlyMemberOfADatacenterIsGivenUpOnlyForAMachineThere() {
+        cluster(4);
+        ring.withDisks().forEach(id -> place(new Member(id, 1, "dc" + id.number(), "r", "m" + id.number())));
+        health.put(OTHER, alive(NodeCondition.FILLING));
+        assertThat(choice().next()).isNull();
+        assertThat(choice().remedy().reason()).contains("the last node of datacenter dc3");
+
+        place(new Member(admit("m5", "r"), 1, "dc3", "r", "m5"));
+        assertThat(choice().remedy().action()).isEqualTo(Action.REPLACE);
+    }
+
+    @Test
+    void aMachineReturnsWithThePlacementThatItHadInTheRing() {
+        cluster("a", "b", "c", "c");
+        place(new Member(DEAD, 2, "dc1", "c", "renamed"));
+        replaceCompletely();
+        ring = ((Step.To) admission(new Newcomer(
+                        "new", 1, "dc1", "of its file", "m3", "m3:1", "m3:2", "m3:3", Feature.LATEST_LEVEL, "", DEAD)))
+                .next();
+        assertThat(ring.withDisk("new").placement())
+                .as("its placement")
+                .isEqualTo(new Member(new NodeId(5), 2, "dc1", "c", "renamed"));
+        assertThat(LostMachines.of(ring)).extracting(NodeEntry::id).containsExactly(DEAD);
+        assertThat(LostMachines.of(judge().readmission())).isEmpty();
+    }
+
+    @Test
+    void aMachineThatHasLostItsDirectoryIsKnownByItsAddress() {
+        cluster("a", "b", "c", "c");
+        replaceCompletely();
+        admit("m3", "of its file");
+        assertThat(ring.withDisk("new").placement().rack()).isEqualTo("c");
+    }
+
+    @Test
+    void anotherMachineMakesUpForALostOne() {
+        cluster(4);
+        replaceCompletely();
+        admit("m9", "r");
+        assertThat(LostMachines.of(((Step.To) planner.commit(ring, PlanScope.STAGED)).next()))
+                .isEmpty();
+    }
+
+    @Test
+    @WithMistakes
+    void aCarelessAdmissionIsCaught() {
+        assertThatThrownBy(() ->
+                        Planted.during("Y13_THE_FILE_DECIDES", this::aMachineReturnsWithThePlacementThatItHadInTheRing))
+                .hasMessageContaining("its placement");
+        assertThatThrownBy(() -> Planted.during(
+                        "Y9_A_SILENT_OWNER_COUNTS", this::anEmptyDiskNeedsTheWordOfThePresentDisksOfAllOtherOwners))
+                .hasMessageContaining("without an answer");
     }
 
     @Test
@@ -300,11 +393,7 @@ class AutoReplacementTest {
     @Test
     void theJoinOfAnyOtherMachineIsLeftToTheOperator() {
         cluster(4);
-        ring = choice().next();
-        change(edit -> {
-            ring.moves().forEach(edit::finish);
-            return edit;
-        });
+        replaceCompletely();
 
         admit("m9", "r");
 
@@ -359,10 +448,24 @@ class AutoReplacementTest {
         health.put(DEAD, DOWN);
     }
 
+    private void place(Member placement) {
+        change(edit -> edit.node(ring.node(placement.id()).with(placement)));
+    }
+
+    private void replaceCompletely() {
+        ring = choice().next();
+        change(edit -> {
+            ring.moves().forEach(edit::finish);
+            return edit;
+        });
+    }
+
+    private Step admission(Newcomer newcomer) {
+        return Admissions.admit(newcomer, id -> healthOf(id).isDown(), reports).on(ring);
+    }
+
     private NodeId admit(String host, String rack) {
-        Change admission =
-                Admissions.admit(machine(host, rack, "new"), id -> healthOf(id).isDown());
-        ring = ((Step.To) admission.on(ring)).next();
+        ring = ((Step.To) admission(machine(host, rack, "new"))).next();
         return ring.withDisk("new").id();
     }
 
@@ -393,7 +496,8 @@ class AutoReplacementTest {
                 ring,
                 this::healthOf,
                 planner,
-                beside -> new PlanScope(beside, id -> healthOf(id).isDown(), disks));
+                beside -> new PlanScope(beside, id -> healthOf(id).isDown(), disks),
+                reports);
     }
 
     private Choice choice() {

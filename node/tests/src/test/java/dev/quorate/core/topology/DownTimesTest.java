@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Heartbeat;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
@@ -75,16 +76,19 @@ class DownTimesTest {
 
     /** The verdict is lost for a moment whenever one of two accusers restarts. */
     @Test
-    void onlyASignOfLifeEndsTheCount() {
+    void onlyTenHealthyMinutesOfOneProcessEndTheCount() {
         set(3, Liveness.DOWN, 7);
         pass(10);
         set(3, Liveness.UNCERTAIN, 7);
         assertThat(pass(10)).isEqualTo(10);
 
         set(3, Liveness.DOWN, 8);
-        assertThat(pass(2)).isEqualTo(2);
+        assertThat(pass(2)).isEqualTo(12);
 
         set(3, Liveness.ALIVE, 8);
+        assertThat(pass(599)).isEqualTo(12);
+        set(3, Liveness.ALIVE, Heartbeat.of(2, 1));
+        assertThat(pass(599)).isEqualTo(12);
         assertThat(pass(1)).isZero();
     }
 

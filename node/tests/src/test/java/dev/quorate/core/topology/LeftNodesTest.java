@@ -34,7 +34,7 @@ final class LeftNodesTest {
         Newcomer guest = new Newcomer("u4", 1, "dc1", "r0", "h4", "a:1", "a:2", "a:3");
         PlanScope leave = new PlanScope(new TreeMap<>(Map.of(GUEST, new StagedChange.Leave())), node -> false);
         world.await(done -> topology.upgrade(TopologyWorld.TIMEOUT, done));
-        world.await(done -> topology.admit(guest, node -> false, TopologyWorld.TIMEOUT, done));
+        world.await(done -> topology.admit(guest, node -> false, DiskReports.NOT_ASKED, TopologyWorld.TIMEOUT, done));
         long planId = ((PlanOutcome.Planned) topology.plan(leave, slot -> 1, 1))
                 .plan()
                 .planId();

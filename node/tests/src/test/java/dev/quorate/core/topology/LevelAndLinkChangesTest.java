@@ -41,7 +41,9 @@ class LevelAndLinkChangesTest {
     @Test
     void anOlderReleaseJoinsOnlyUntilTheUpgrade() {
         Change join = Admissions.admit(
-                new Newcomer("uuid", 1, "dc", "rack", "host", "h:1", "h:2", "h:3", 1, ""), id -> false);
+                new Newcomer("uuid", 1, "dc", "rack", "host", "h:1", "h:2", "h:3", 1, "", null),
+                id -> false,
+                DiskReports.NOT_ASKED);
         assertThat(after(join, FIRST).active()).hasSize(4);
         assertThat(refusal(join, UPGRADED)).startsWith("RELEASE_TOO_OLD");
     }

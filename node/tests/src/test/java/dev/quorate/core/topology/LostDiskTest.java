@@ -35,8 +35,9 @@ class LostDiskTest {
     private final TopologyWorld world = cluster(Feature.DISKS.level());
 
     private static ChangeOutcome admit(TopologyWorld world, boolean down) {
-        return world.await(
-                done -> world.node(1).topology().admit(at(3, "new"), id -> down && id.equals(LOST), TIMEOUT, done));
+        return world.await(done -> world.node(1)
+                .topology()
+                .admit(at(3, "new"), id -> down && id.equals(LOST), DiskReports.NOT_ASKED, TIMEOUT, done));
     }
 
     @Test
@@ -71,8 +72,9 @@ class LostDiskTest {
     /** Both may only lack their volumes, and have writes that the third owner has not. */
     @Test
     void noDiskIsGivenUpWhileAnotherOwnerIsDown() {
-        assertThat(world.await(
-                        done -> world.node(1).topology().admit(at(3, "new"), id -> id.number() >= 3, TIMEOUT, done)))
+        assertThat(world.await(done -> world.node(1)
+                        .topology()
+                        .admit(at(3, "new"), id -> id.number() >= 3, DiskReports.NOT_ASKED, TIMEOUT, done)))
                 .isInstanceOfSatisfying(
                         ChangeOutcome.Rejected.class,
                         rejected -> assertThat(rejected.rejection().details().get("because"))

@@ -126,7 +126,9 @@ class MovedMemberTest {
     void anotherDataDirectoryDoesNotChangeTheAddresses() {
         TopologyWorld world = settled();
         Newcomer newcomer = new Newcomer("its disk", 1, "dc1", "r1", "h4", "a:7400", "a:7401", "a:7402");
-        world.await(done -> world.node(1).topology().admit(newcomer, id -> false, TopologyWorld.TIMEOUT, done));
+        world.await(done -> world.node(1)
+                .topology()
+                .admit(newcomer, id -> false, DiskReports.NOT_ASKED, TopologyWorld.TIMEOUT, done));
         NodeId n4 = new NodeId(4);
         world.add(n4, world.node(1).ring());
         world.node(1).topology().found(n4, "a copy of its configuration on another machine", NEW);

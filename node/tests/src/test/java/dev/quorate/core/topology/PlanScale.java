@@ -42,7 +42,7 @@ final class PlanScale {
         say("  weighs %d bytes, encoded and decoded in %d ms", bytes, millisSince(started));
 
         Newcomer newcomer = new Newcomer("new", 1, "dc1", "rack-1", "host-new", "a:7400", "a:7401", "a:7402");
-        RingState joining = after(Admissions.admit(newcomer, id -> false), ring);
+        RingState joining = after(Admissions.admit(newcomer, id -> false, DiskReports.NOT_ASKED), ring);
         ring = plan("join of one", joining);
         RingState twenty = joining;
         for (int k = 0; k < Math.min(20, nodes); k++) {
@@ -50,7 +50,8 @@ final class PlanScale {
             twenty = after(
                     Admissions.admit(
                             new Newcomer(name, 1, "dc1", "rack-" + k % 10, "host-" + name, "a:1", "a:2", "a:3"),
-                            id -> false),
+                            id -> false,
+                            DiskReports.NOT_ASKED),
                     twenty);
         }
         plan("join of " + (1 + Math.min(20, nodes)), twenty);

@@ -63,7 +63,9 @@ final class PlanWorld {
     NodeId admit(double weight, String rack) {
         int number = ring.nextNodeNumber();
         make(Admissions.admit(
-                new Newcomer("u" + number, weight, "dc1", rack, "h" + number, "a:1", "a:2", "a:3"), id -> false));
+                new Newcomer("u" + number, weight, "dc1", rack, "h" + number, "a:1", "a:2", "a:3"),
+                id -> false,
+                DiskReports.NOT_ASKED));
         return new NodeId(number);
     }
 

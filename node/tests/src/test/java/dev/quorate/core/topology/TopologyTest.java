@@ -42,7 +42,8 @@ class TopologyTest {
     /** Admits a node and gives it its share by a committed plan. */
     private static TopologyWorld.Node grow(TopologyWorld world) {
         Topology any = world.node(2).topology();
-        RingState admitted = committed(world.await(done -> any.admit(newcomer("new"), id -> false, TIMEOUT, done)));
+        RingState admitted = committed(
+                world.await(done -> any.admit(newcomer("new"), id -> false, DiskReports.NOT_ASKED, TIMEOUT, done)));
         NodeEntry entry = admitted.withDisk("new");
         assertThat(entry).isNotNull();
         TopologyWorld.Node node = world.add(entry.id(), admitted);
@@ -57,9 +58,10 @@ class TopologyTest {
     void aNodeIsAdmittedOnceAndAllNodesLearnOfIt() {
         TopologyWorld world = new TopologyWorld(3);
         Topology asked = world.node(3).topology();
-        RingState first = committed(world.await(done -> asked.admit(newcomer("a"), id -> false, TIMEOUT, done)));
-        RingState again = committed(
-                world.await(done -> world.node(1).topology().admit(newcomer("a"), id -> false, TIMEOUT, done)));
+        RingState first = committed(
+                world.await(done -> asked.admit(newcomer("a"), id -> false, DiskReports.NOT_ASKED, TIMEOUT, done)));
+        RingState again = committed(world.await(done ->
+                world.node(1).topology().admit(newcomer("a"), id -> false, DiskReports.NOT_ASKED, TIMEOUT, done)));
         assertThat(again).isEqualTo(first);
         NodeEntry entry = first.withDisk("a");
         assertThat(entry).isNotNull();
@@ -202,7 +204,9 @@ class TopologyTest {
         List<ChangeOutcome> outcomes = new ArrayList<>();
         for (int number = 1; number <= 5; number++) {
             String name = "n" + number;
-            world.node(number).topology().admit(newcomer(name), id -> false, TIMEOUT, outcomes::add);
+            world.node(number)
+                    .topology()
+                    .admit(newcomer(name), id -> false, DiskReports.NOT_ASKED, TIMEOUT, outcomes::add);
         }
         world.pass(TIMEOUT);
         assertThat(outcomes).hasSize(5).allMatch(outcome -> outcome instanceof ChangeOutcome.Committed);

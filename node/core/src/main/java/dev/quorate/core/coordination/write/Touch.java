@@ -16,6 +16,7 @@ import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -125,7 +126,7 @@ public final class Touch implements WriteFanOut.QuorumListener {
             StoredRecord planned = sending.plan(merged);
             CompletionStage<Storage.Durable> durable = planned == held
                     ? local.records().barrier(hash)
-                    : local.marks().commitMarked(hash, held, planned);
+                    : local.marks().commitMarked(hash, held, planned, new WriteBatch());
             sending.start(merged.object(), asOf, false);
             coordinator.whenDurable(durable, sending::heldHere);
         }

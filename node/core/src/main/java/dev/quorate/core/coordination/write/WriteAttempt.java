@@ -23,6 +23,7 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
     private boolean finished;
+    // Null unless a single node may acknowledge the write.
+    private final @Nullable LoneCopy lone;
+    private @Nullable Dot firstDot;
+    private boolean awaitsSafeCopy;
 
     WriteAttempt(
             WriteCoordinator coordinator,
@@ -124,6 +130,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 ? ContestTally.ofConditional(owners.size(), ownersForAlone(owners.size()), fanOut.ownPosition())
                         .within(fanOut.quorum())
                 : null;
+        this.lone = LoneCopy.of(local, fanOut.quorum().required(), owners.size());
         this.timer = node.timers().after(timeout, this::expire);
     }
 
@@ -259,6 +266,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                         "this node no longer has the record of the first attempt"));
                 return;
             }
+            if (lone != null && !lone.noteStored(held, dot)) {
+                finish(neverBegan("the log of this node is backed up"));
+                return;
+            }
             replicate(held, dot, known.effective(), local.records().barrier(hash));
         });
         if (!accepted) {
@@ -378,6 +389,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 ? held
                 : local.lifetimes().toStore(held, local.versions().merge(held, key, read));
         replaced = held;
+        firstDot = coordinator.mint.peek();
         semantics.build(command, known, effective, expirySeconds == 0 ? Sibling.NO_EXPIRY : expirySeconds, this);
         replaced = null;
     }
@@ -400,7 +412,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             entry.minted(dot, effective, overwrite);
         }
         local.work().written(hash, record.object().valueBytes(), 1);
-        replicate(record, dot, effective, local.marks().commitMarked(hash, replaced, record));
+        WriteBatch batch = new WriteBatch();
+        if (lone != null) {
+            local.loneWrites().note(Objects.requireNonNull(firstDot), record, batch);
+        }
+        replicate(record, dot, effective, local.marks().commitMarked(hash, replaced, record, batch));
     }
 
     /**
@@ -500,6 +516,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         if (!finished) {
             times = ReplicaTimes.plus(times, local, begunNanos, replica, stored);
         }
+        if (lone != null && stored) {
+            lone.storedOn(replica);
+            if (awaitsSafeCopy) {
+                met();
+            }
+        }
     }
 
     private String timesIfSlow() {
@@ -510,6 +532,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     /** A judged write waits a moment longer for owners that could make it alone. */
     private void met() {
+        awaitsSafeCopy = lone != null && !lone.isSafe();
+        if (awaitsSafeCopy) {
+            fanOut.hurrySpareOwners();
+            return;
+        }
         quorumMet = true;
         if (tally == null || !tally.isOpen()) {
             answer();
@@ -601,6 +628,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 .with("nodes", quorum.acknowledged())
                 .with("replicas", countingOwners());
         failure = quorum.explain(failure);
+        if (awaitsSafeCopy) {
+            failure = failure.with("cause", "neither the disk of " + node.self() + " nor a second node has stored it");
+        }
         String slow = timesIfSlow();
         return slow.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, slow);
     }

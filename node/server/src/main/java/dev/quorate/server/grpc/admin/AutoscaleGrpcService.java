@@ -14,6 +14,7 @@ import dev.quorate.proto.admin.v1.UpdateAutoscaleResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.StatusMapping;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 
 /** Tells how many nodes the cluster needs, and changes the settings for that. Runs on the event loop. */
 public final class AutoscaleGrpcService extends AutoscaleServiceGrpc.AutoscaleServiceImplBase {
@@ -37,6 +38,7 @@ public final class AutoscaleGrpcService extends AutoscaleServiceGrpc.AutoscaleSe
         Answers.send(
                 observer,
                 ScalingCodec.decision(whole.autoscaling().decision())
+                        .addAllExplanation(ring.scaling().replaces() ? stoppedReplacements() : List.of())
                         .setNode(self.toString())
                         .setRingVersion(ring.version().packed())
                         .setSettings(ScalingCodec.settings(ring.scaling(), nowSeconds()))
@@ -56,6 +58,15 @@ public final class AutoscaleGrpcService extends AutoscaleServiceGrpc.AutoscaleSe
                                         .setRingVersion(ring.version().packed())
                                         .setSettings(ScalingCodec.settings(ring.scaling(), nowSeconds))
                                         .build()));
+    }
+
+    private List<String> stoppedReplacements() {
+        return whole.replacements().stoppingBuckets().stream()
+                .map(bucket -> "No dead node is replaced"
+                        + (bucket.w() == 1 ? ", and no snapshot is taken while a node is down" : "")
+                        + ", because the bucket " + bucket.name() + " has R=" + bucket.r() + " and W=" + bucket.w()
+                        + ".")
+                .toList();
     }
 
     private long nowSeconds() {

@@ -73,6 +73,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     private final Supplier<List<NodeEntry>> members;
     private final Supplier<StorageStats> storage;
     private final long bytesPerSecond;
+    private final LongSupplier rescuedKeys;
     private final NodeCore core;
     private final Topology topology;
     private final GrowthMessages growth;
@@ -98,7 +100,9 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             Supplier<List<NodeEntry>> members,
             Supplier<StorageStats> storage,
             long bytesPerSecond,
+            LongSupplier rescuedKeys,
             NodeCore core) {
+        this.rescuedKeys = rescuedKeys;
         this.cluster = cluster;
         this.members = members;
         this.storage = storage;
@@ -117,17 +121,25 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     @Override
     public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> observer) {
         core.ask(
-                shard -> shard.collector().status(),
-                all -> Answers.send(observer, cluster(Collector.CollectionStatus.sum(all))));
+                shard -> new ShardFacts(
+                        shard.collector().status(), shard.replica().loneWrites().isNoted()),
+                all -> Answers.send(observer, cluster(all)));
     }
 
-    private GetClusterResponse cluster(Collector.CollectionStatus collection) {
+    private record ShardFacts(Collector.CollectionStatus collection, boolean hasLoneWrites) {}
+
+    private GetClusterResponse cluster(List<ShardFacts> shards) {
+        Collector.CollectionStatus collection = Collector.CollectionStatus.sum(
+                shards.stream().map(ShardFacts::collection).toList());
         RingState ring = ring();
         SlotTable table = ring.table();
         GetClusterResponse.Builder response = GetClusterResponse.newBuilder()
                 .setClusterId(cluster.clusterId())
                 .setName(cluster.clusterName())
                 .addAllProtectionGaps(ProtectionProblems.of(core))
+                .addAllReminders(ProtectionProblems.reminders(ring))
+                .setRescuedKeys(rescuedKeys.getAsLong())
+                .setHasLoneWrites(shards.stream().anyMatch(ShardFacts::hasLoneWrites))
                 .setEpoch(ring.version().epoch())
                 .setGeneration(ring.version().generation())
                 .setRingVersion(ring.version().packed())
@@ -345,7 +357,6 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
 
     @Override
     public void getPlan(GetPlanRequest request, StreamObserver<GetPlanResponse> observer) {
-        RingState ring = ring();
         NodeId explain;
         try {
             explain = request.getExplain().isEmpty() ? null : NodeId.parse(request.getExplain());
@@ -353,10 +364,11 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             Answers.invalid(observer, "explain", unreadable.getMessage());
             return;
         }
-        PlanScope scope = scope(request.getChangesList(), observer);
-        if (scope == null) {
-            return;
-        }
+        withScope(request.getChangesList(), observer, scope -> plan(scope, explain, observer));
+    }
+
+    private void plan(PlanScope scope, @Nullable NodeId explain, StreamObserver<GetPlanResponse> observer) {
+        RingState ring = ring();
         int slots = ring.table().slotsOf(cluster.node());
         StorageStats stored = storage.get();
         long bytesPerSlot = slots == 0 ? 0 : (stored.usage().liveBytes() + stored.memoryTableBytes()) / slots;
@@ -382,22 +394,27 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setRingVersion(ring.version().packed())
                 .setMoves(ring.moves().size())
                 .build();
-        PlanScope scope = scope(request.getChangesList(), observer);
-        if (scope != null) {
+        long deadlineNanos = core.whole().clock().nanos() + Answers.patience().toNanos();
+        withScope(request.getChangesList(), observer, scope -> {
             PlanScope heeded = request.getIgnoreDiskLimit() ? scope.ignoringDisks() : scope;
-            topology.commit(planId, heeded, Answers.patience(), Answers.onceCommitted(observer, response));
-        }
+            Duration left = core.shard().replica().node().timeUntil(deadlineNanos);
+            topology.commit(planId, heeded, left, Answers.onceCommitted(observer, response));
+        });
     }
 
-    /** Null if the changes are invalid; then the call has been answered. */
-    private @Nullable PlanScope scope(
-            List<dev.quorate.proto.admin.v1.StagedChange> changes, StreamObserver<?> observer) {
+    /** Answers the call itself if the changes are invalid. */
+    private void withScope(
+            List<dev.quorate.proto.admin.v1.StagedChange> changes,
+            StreamObserver<?> observer,
+            Consumer<PlanScope> then) {
+        SortedMap<NodeId, StagedChange> beside;
         try {
-            return core.whole().planScope(ChangeCodec.changes(changes, ring()));
+            beside = ChangeCodec.changes(changes, ring());
         } catch (IllegalArgumentException unreadable) {
             Answers.invalid(observer, "changes", unreadable.getMessage());
-            return null;
+            return;
         }
+        core.whole().askForPlanScope(beside, then);
     }
 
     @Override
@@ -421,7 +438,9 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     }
 
     private static int stagedChanges(RingState ring) {
-        return ring.staged().size() + ring.stagedReplicas().size();
+        return ring.staged().size()
+                + ring.stagedReplicas().size()
+                + ring.replacements().awaited().size();
     }
 
     @Override
@@ -433,7 +452,10 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             return;
         }
         long limit = asked == 0 ? bytesPerSecond : asked;
-        core.tell(shard -> shard.transfers().pace(limit));
+        core.tell(shard -> {
+            shard.transfers().pace(limit);
+            shard.antiEntropy().limitRecovery(asked == 0 ? Long.MAX_VALUE : asked);
+        });
         var answer = LimitTransfersResponse.newBuilder()
                 .setNode(cluster.node().toString())
                 .setBytesPerSecond(limit);
@@ -568,6 +590,8 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         Function<RingState, VacateNodeResponse> response = ring -> VacateNodeResponse.newBuilder()
                 .setRingVersion(ring.version().packed())
                 .build();
-        core.whole().replacements().vacate(node, Answers.patience(), Answers.onceCommitted(observer, response));
+        core.whole()
+                .replacements()
+                .vacate(node, request.getUnsafe(), Answers.patience(), Answers.onceCommitted(observer, response));
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.system.FormerNodeFile;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.JoinedFile;
@@ -64,6 +65,9 @@ public final class JoinClient {
     /** Whether a seed has answered in the last round that it has no cluster either, and no member has answered. */
     private boolean awaitsFounding;
 
+    /** Whether a member has answered in the last round that the former disk of this node is still needed. */
+    private boolean awaitsOwners;
+
     /** Call with the data directory locked. */
     public JoinClient(
             NodeSettings settings,
@@ -76,7 +80,8 @@ public final class JoinClient {
         this.loop = loop;
         this.security = security;
         this.directory = settings.storage().directory();
-        this.self = JoinCodec.request(joining, JoinedFile.uuidToAskUnder(directory), release);
+        this.self = JoinCodec.request(
+                joining, JoinedFile.uuidToAskUnder(directory), release, FormerNodeFile.read(directory));
         this.seeds = joining.seeds().stream().map(Object::toString).distinct().toList();
         this.calls = new SeedCalls(self, loop, security, HostLookup::findNow);
         this.membership = new NewMembership(directory);
@@ -85,7 +90,7 @@ public final class JoinClient {
     /**
      * Returns the settings of the cluster, which are on disk by then.
      *
-     * @param patience does not run while a seed waits for {@code cluster init}
+     * @param patience does not run while a seed waits for {@code cluster init}, or the node for the other owners of its slots
      * @param guard puts the check of users before a listener
      * @throws RefusedException if a seed refuses this node for a reason that all members share, or all seeds refuse it
      * @throws IOException if no seed has admitted it in time; the message has the last answer of each
@@ -95,6 +100,7 @@ public final class JoinClient {
         Optional<ClusterSettings> admitted = askSeeds();
         ClusterSettings cluster = admitted.isPresent() ? admitted.get() : await(patience, guard);
         JoinedFile.VOTES.delete(directory);
+        FormerNodeFile.delete(directory);
         LOG.info(
                 "this node is {} of cluster {}, in ring {}",
                 cluster.node(),
@@ -119,7 +125,7 @@ public final class JoinClient {
                     return cluster.get();
                 }
                 long now = System.nanoTime();
-                if (awaitsFounding) {
+                if (awaitsFounding || awaitsOwners) {
                     giveUpAtNanos = now + patience.toNanos();
                 } else if (now - giveUpAtNanos > 0) {
                     throw new IOException(
@@ -148,6 +154,7 @@ public final class JoinClient {
         boolean seedWaits = false;
         boolean memberAnswers = false;
         int refusals = 0;
+        awaitsOwners = false;
         for (String seed : Stream.concat(seeds.stream(), callers.addresses().stream())
                 .distinct()
                 .toList()) {
@@ -162,6 +169,7 @@ public final class JoinClient {
                     case PERMISSION_DENIED, UNIMPLEMENTED -> refusals += seeds.contains(seed) ? 1 : 0;
                     default -> {
                         seedWaits |= StatusMapping.isNotFounded(failure);
+                        awaitsOwners |= StatusMapping.awaitsOtherOwners(failure);
                         memberAnswers |= !StatusMapping.isNotFounded(failure)
                                 && !StatusMapping.reasonOf(failure).isEmpty();
                     }

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.founding.FoundingBallot;
 import dev.quorate.core.founding.SeedReply;
 import dev.quorate.core.founding.SeedVotes;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.topology.Newcomer;
@@ -16,13 +17,14 @@ import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The messages by which nodes join and found a cluster. Decoding throws {@link IllegalArgumentException} for what no node sends. */
 final class JoinCodec {
     private JoinCodec() {}
 
     /** How this node introduces itself. */
-    static JoinRequest request(NodeSettings.Joining settings, String uuid, String release) {
+    static JoinRequest request(NodeSettings.Joining settings, String uuid, String release, @Nullable NodeId former) {
         NodeSettings.Addresses own = settings.addresses();
         NodeSettings.Placement placement = settings.placement();
         Newcomer self = new Newcomer(
@@ -35,7 +37,8 @@ final class JoinCodec {
                 own.peer().toString(),
                 own.admin().advertised().toString(),
                 Feature.LATEST_LEVEL,
-                release);
+                release,
+                former);
         List<String> seeds = settings.seeds().stream()
                 .map(seed -> seed.toString().toLowerCase(Locale.ROOT))
                 .distinct()
@@ -48,6 +51,7 @@ final class JoinCodec {
     }
 
     private static JoinRequest message(Newcomer node) {
+        NodeId former = node.former();
         return JoinRequest.newBuilder()
                 .setUuid(node.uuid())
                 .setClientAddress(node.clientAddress())
@@ -60,6 +64,7 @@ final class JoinCodec {
                 .setProtocolVersion(ClusterIdentity.PROTOCOL_VERSION)
                 .setLevel(node.level())
                 .setRelease(node.release())
+                .setFormerNode(former == null ? 0 : former.number())
                 .build();
     }
 
@@ -74,7 +79,8 @@ final class JoinCodec {
                 request.getPeerAddress(),
                 request.getAdminAddress(),
                 ClusterIdentity.levelOf(request.getLevel()),
-                request.getRelease());
+                request.getRelease(),
+                request.getFormerNode() == 0 ? null : new NodeId(request.getFormerNode()));
     }
 
     static NodeAddresses addresses(JoinRequest request) {

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.monitoring;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.ProtectionGap;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.Problem;
 import java.util.List;
@@ -11,7 +12,15 @@ public final class ProtectionProblems {
     private ProtectionProblems() {}
 
     public static List<Problem> of(NodeCore core) {
-        return ProtectionGap.of(core).stream()
+        return problems(ProtectionGap.of(core));
+    }
+
+    public static List<Problem> reminders(RingState ring) {
+        return problems(ProtectionGap.reminders(ring));
+    }
+
+    private static List<Problem> problems(List<ProtectionGap> gaps) {
+        return gaps.stream()
                 .map(gap -> Problem.newBuilder()
                         .setText(gap.text())
                         .setNext(gap.next())

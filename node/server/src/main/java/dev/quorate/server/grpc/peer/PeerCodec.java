@@ -85,6 +85,8 @@ final class PeerCodec {
             operation.setAskLoad(AskLoad.getDefaultInstance());
         } else if (request instanceof PeerRequest.Ping) {
             operation.setPing(Ping.getDefaultInstance());
+        } else if (request instanceof PeerRequest.AskDisk) {
+            operation.setPing(Ping.newBuilder().setAboutDisk(true));
         } else if (request instanceof PeerRequest.ProbeFor probe) {
             operation.setProbeFor(ProbeFor.newBuilder().setTarget(probe.target().number()));
         } else if (request instanceof PeerRequest.GossipRound gossip) {
@@ -152,7 +154,7 @@ final class PeerCodec {
             case ASK_LINK_BACKLOG ->
                 new PeerRequest.AskLinkBacklog(operation.getAskLinkBacklog().getCluster());
             case ASK_LOAD -> PeerRequest.AskLoad.INSTANCE;
-            case PING -> PeerRequest.Ping.INSTANCE;
+            case PING -> operation.getPing().getAboutDisk() ? PeerRequest.AskDisk.INSTANCE : PeerRequest.Ping.INSTANCE;
             case PROBE_FOR ->
                 new PeerRequest.ProbeFor(new NodeId(operation.getProbeFor().getTarget()));
             case GOSSIP ->
@@ -216,6 +218,8 @@ final class PeerCodec {
                     .setRetryAfterMillis((int) credits.retryAfter().toMillis()));
         } else if (reply instanceof PeerReply.Pong pong) {
             answer.setPong(PongCodec.encode(pong));
+        } else if (reply instanceof PeerReply.DiskReport report) {
+            answer.setPong(PongCodec.encode(report));
         } else if (reply instanceof PeerReply.LoadReported reported) {
             answer.setLoadReported(ProtoValues.wrap(reported.load()));
         } else if (reply instanceof PeerReply.Probed probed) {

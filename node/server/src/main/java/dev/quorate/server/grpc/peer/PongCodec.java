@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.peer;
 
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.runtime.ClusterClock.ClockReading;
+import dev.quorate.proto.peer.v1.DiskReport;
 import dev.quorate.proto.peer.v1.PeerClocks;
 import dev.quorate.proto.peer.v1.Pong;
 
@@ -24,7 +25,20 @@ final class PongCodec {
         return message.build();
     }
 
-    static PeerReply.Pong decode(Pong message) {
+    static Pong encode(PeerReply.DiskReport report) {
+        return Pong.newBuilder()
+                .setDisk(DiskReport.newBuilder()
+                        .setLog2Slots(report.log2Slots())
+                        .addAllRefillingSlots(report.refilling())
+                        .setHangs(report.hangs()))
+                .build();
+    }
+
+    static PeerReply decode(Pong message) {
+        if (message.hasDisk()) {
+            DiskReport disk = message.getDisk();
+            return new PeerReply.DiskReport(disk.getLog2Slots(), disk.getRefillingSlotsList(), disk.getHangs());
+        }
         PeerClocks clocks = message.getClocks();
         return new PeerReply.Pong(
                 message.hasDelayMicros()

@@ -362,7 +362,7 @@ class PeerCodecLawTest {
                         random.nextBoolean(),
                         random.nextBoolean(),
                         1 + random.nextInt(PeerRequest.QueryPage.MAX_ENTRIES));
-            default -> PeerRequest.Ping.INSTANCE;
+            default -> random.nextBoolean() ? PeerRequest.Ping.INSTANCE : PeerRequest.AskDisk.INSTANCE;
         };
     }
 
@@ -461,7 +461,10 @@ class PeerCodecLawTest {
             case 19 -> PeerReply.MoveBegun.INSTANCE;
             case 8 ->
                 random.nextBoolean()
-                        ? new PeerReply.Probed(random.nextBoolean())
+                        ? random.nextBoolean()
+                                ? new PeerReply.Probed(random.nextBoolean())
+                                : new PeerReply.DiskReport(
+                                        random.nextInt(12), List.of(random.nextInt(9), 700), random.nextBoolean())
                         : new PeerReply.LoadReported(Bytes.utf8("load " + random.nextInt(1000)));
             case 9 -> new PeerReply.RootsCompared(List.of(random.nextInt(100), 100 + random.nextInt(100)));
             case 10 -> new PeerReply.LeavesCompared(anyLeaves(random));

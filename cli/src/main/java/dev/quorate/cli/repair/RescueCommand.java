@@ -1,0 +1,81 @@
+package dev.quorate.cli.repair;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.RescueSelection;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
+
+/** Goes through the selected rescued writes of all nodes, page by page. */
+abstract class RescueCommand extends KvctlCommand {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "BUCKET",
+            description = "Only the writes of this bucket. Default: all buckets.")
+    private @Nullable String bucket;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "Only the writes of this key. Default: all keys.")
+    private @Nullable String key;
+
+    private boolean incomplete;
+
+    /** @param problem empty unless the node cannot use the file of that page */
+    record PageEnd(String nextToken, String problem) {}
+
+    abstract PageEnd page(AdminConnection admin, Member node, RescueSelection selection);
+
+    /** A node that fails does not keep the others from their turn. */
+    final void allPages(AdminConnection admin) {
+        // An unset variable in a script must not select everything.
+        CommandFailure.require(
+                !"".equals(bucket) && !"".equals(key), "BUCKET and KEY must not be empty; nothing was done");
+        RescueSelection selection = RescueSelection.newBuilder()
+                .setBucket(
+                        bucket == null ? "" : BucketChanges.named(admin, bucket).getName())
+                .setKey(ByteString.copyFromUtf8(key == null ? "" : key))
+                .build();
+        for (Member node : ClusterChanges.withDisks(admin)) {
+            try {
+                // Nodes of earlier releases lack the service, and report no keys.
+                if (admin.callAt(node.getAdminAddress(), Stubs::getCluster).getRescuedKeys() > 0) {
+                    pagesOf(admin, node, selection);
+                }
+            } catch (CommandFailure failure) {
+                fallsShort(node.getId() + " did not answer, and may have more: " + failure.text());
+            }
+        }
+    }
+
+    private void pagesOf(AdminConnection admin, Member node, RescueSelection selection) {
+        String token = "";
+        do {
+            PageEnd end =
+                    page(admin, node, selection.toBuilder().setPageToken(token).build());
+            if (!end.problem.isEmpty()) {
+                fallsShort(node.getId() + ": " + end.problem);
+            }
+            token = end.nextToken;
+        } while (!token.isEmpty());
+    }
+
+    final void fallsShort(String why) {
+        incomplete = true;
+        say("warning: " + why);
+    }
+
+    final ExitCode exitCode() {
+        return incomplete ? ExitCode.UNAVAILABLE : ExitCode.OK;
+    }
+}

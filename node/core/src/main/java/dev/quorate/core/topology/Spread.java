@@ -1,0 +1,61 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.RingState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Compares over how many datacenters and racks two rings spread each slot, once their moves are complete (rules.md Y14). Pure. */
+final class Spread {
+    private Spread() {}
+
+    /** What a slot would lose by the change, as a clause; empty if none loses anything. */
+    static String lostBy(RingState before, RingState after) {
+        for (int slot = 0; slot < before.table().slots(); slot++) {
+            List<Member> had = finalOwners(before, slot);
+            List<Member> gets = finalOwners(after, slot);
+            if (count(gets, Member::datacenter) < count(had, Member::datacenter)) {
+                return "slot " + slot + " would be in fewer datacenters";
+            }
+            if (count(gets, Spread::rack) < count(had, Spread::rack)) {
+                return "slot " + slot + " would be in fewer racks";
+            }
+        }
+        return "";
+    }
+
+    /** Whether no other member is in its datacenter. */
+    static boolean isAloneInDatacenter(RingState ring, NodeId member) {
+        return ring.table().members().stream()
+                        .filter(ring.table().member(member)::sharesDatacenterWith)
+                        .count()
+                == 1;
+    }
+
+    static boolean isAloneInRack(RingState ring, NodeId member) {
+        return ring.table().members().stream()
+                        .map(Spread::rack)
+                        .filter(rack(ring.table().member(member))::equals)
+                        .count()
+                == 1;
+    }
+
+    private static List<Member> finalOwners(RingState ring, int slot) {
+        List<NodeId> row = new ArrayList<>(ring.table().owners(slot));
+        ring.movesOf(slot).forEach(move -> row.set(move.position(), move.to()));
+        return row.stream()
+                .map(owner -> Objects.requireNonNull(ring.node(owner)).placement())
+                .toList();
+    }
+
+    private static String rack(Member member) {
+        return member.datacenter() + '\0' + member.rack();
+    }
+
+    private static long count(List<Member> owners, Function<Member, String> label) {
+        return owners.stream().map(label).distinct().count();
+    }
+}

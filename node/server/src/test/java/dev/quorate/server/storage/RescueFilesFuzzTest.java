@@ -1,0 +1,66 @@
+package dev.quorate.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.Fuzzing;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.version.Actor;
+import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.CorruptRecordException;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files of rescued writes may be damaged, and operators move them between directories. */
+class RescueFilesFuzzTest {
+    @TempDir
+    private Path directory;
+
+    private static List<StoredRecord> records(int count) {
+        VersionRules rules = new VersionRules((kept, dropped) -> {});
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> rules.put(
+                        null,
+                        new Key(1, Bytes.utf8("key" + number)),
+                        CausalContext.EMPTY,
+                        new Dot(new Actor(1, 4, 7), number),
+                        1,
+                        Sibling.Content.VALUE,
+                        Bytes.utf8("value"),
+                        1))
+                .toList();
+    }
+
+    @Test
+    void anyBytes() throws Exception {
+        RescueFiles files = new RescueFiles(directory, "one");
+        Fuzzing.of(
+                        bytes -> files.decode(Bytes.owning(bytes)),
+                        IllegalArgumentException.class,
+                        CorruptRecordException.class)
+                .from(List.of(files.encode(records(3)).toByteArray()));
+    }
+
+    @Test
+    void aFileThatIsCutShortOrFromAnotherClusterIsCountedButNotUsed() throws Exception {
+        RescueFiles files = new RescueFiles(directory, "one");
+        files.write("full", records(RescueFiles.MOST_RECORDS));
+        Files.createFile(files.folder().resolve("cut.writes"));
+
+        assertThat(files.counts()).isEqualTo(Map.of("cut", 1, "full", RescueFiles.MOST_RECORDS));
+        assertThat(files.read("full")).isEqualTo(records(RescueFiles.MOST_RECORDS));
+        assertThatThrownBy(() -> files.read("cut")).hasMessageContaining("cut.writes cannot be used");
+        assertThatThrownBy(() -> new RescueFiles(directory, "other").read("full"))
+                .hasMessageContaining("it is from cluster one");
+    }
+}

@@ -1,0 +1,154 @@
+package dev.quorate.simulation.workload;
+
+import dev.quorate.core.RescueReview;
+import dev.quorate.core.RescueReview.RescueFate;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.version.CounterRules;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.simulation.workload.FallbackClients.Fact;
+import dev.quorate.simulation.world.SimCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the writes of {@link FallbackClients} in clusters at rest. A disk that the cluster has given up excuses nothing.
+ *
+ * <ul>
+ *   <li>Y11: each acknowledged write and delete is in the store. If a single node acknowledged it, it may be among the rescued writes instead
+ *   <li>Y12: applying these brings them into all clusters, neither removes nor brings back any other value, and does nothing the second time
+ * </ul>
+ */
+final class RescueCheck {
+    private final Stage stage;
+    private final SimCluster home;
+    private final List<Fact> facts;
+
+    RescueCheck(Stage stage, List<Fact> facts) {
+        this.stage = stage;
+        this.home = stage.fleet().first();
+        this.facts = facts;
+    }
+
+    void run() {
+        List<StoredRecord> named = unsettled(home.rescuedWrites(), false);
+        named.forEach(record -> stage.calls().met("rescued_keys"));
+        judge("Y11", named);
+        List<Fact> gone = facts.stream()
+                .filter(fact -> fact.deleteSent && !has(stored(home, fact), fact))
+                .toList();
+        List<StoredRecord> wanted =
+                named.stream().filter(record -> !undoesOwnDelete(record)).toList();
+        List<StoredRecord> left = new ArrayList<>(unsettled(wanted, true));
+        left.stream()
+                .filter(record -> record.object().counter() == null)
+                .forEach(record -> violated("Y12", record.key(), "is not applied"));
+        named.stream().filter(this::undoesOwnDelete).forEach(left::add);
+        if (!wanted.isEmpty()) {
+            stage.settling().becomeEqual();
+            gone.stream()
+                    .filter(fact -> has(stored(home, fact), fact))
+                    .forEach(fact -> violated("Y12", fact.key, "the deleted " + fact.value.utf8() + " is back"));
+            judge("Y12", left);
+            if (review(wanted, true).contains(RescueFate.APPLIED)) {
+                stage.findings().violated("Y12", "", "a write is applied twice");
+            }
+        }
+        stage.await(
+                "the end of all notes of lone writes",
+                () -> home.serving().stream()
+                        .flatMap(process -> process.core().shards().stream())
+                        .noneMatch(shard -> shard.replica().loneWrites().isNoted()),
+                () -> {});
+    }
+
+    /** The operator is warned of this case, and leaves the key alone. A value that another node has written is no such case. */
+    private boolean undoesOwnDelete(StoredRecord record) {
+        return record.object().dots().stream()
+                                .map(dot -> dot.actor().node())
+                                .distinct()
+                                .count()
+                        == 1
+                && facts.stream().anyMatch(fact -> fact.deleteSent && has(record, fact));
+    }
+
+    private void judge(String rule, List<StoredRecord> named) {
+        for (SimCluster cluster : stage.fleet().clusters()) {
+            for (Fact fact : facts) {
+                StoredRecord stored = stored(cluster, fact);
+                List<StoredRecord> rescued = named.stream()
+                        .filter(record -> record.key().equals(fact.key))
+                        .toList();
+                if (!isKept(fact, stored, rescued)) {
+                    violated(
+                            rule,
+                            fact.key,
+                            (fact.deleteSent ? "the delete of " : "the write of ") + fact.value.utf8() + " is lost in "
+                                    + cluster + ": " + (fact.deleted == null ? fact.written : fact.deleted).report()
+                                    + "; stored is " + stored + ", and rescued " + rescued);
+                }
+            }
+        }
+    }
+
+    private static @Nullable StoredRecord stored(SimCluster cluster, Fact fact) {
+        return cluster.record(
+                cluster.owners(fact.key).get(0).number(),
+                cluster.ring().hash(fact.key).toBytes());
+    }
+
+    private boolean isKept(Fact fact, @Nullable StoredRecord stored, List<StoredRecord> rescued) {
+        if (fact.bucket.type() == BucketType.COUNTER) {
+            long owed = facts.stream()
+                    .filter(each -> each.key.equals(fact.key) && (rescued.isEmpty() || !wasAlone(each.written)))
+                    .count();
+            return CounterRules.stateOf(stored, 0).value() >= owed;
+        }
+        if (fact.deleted != null) {
+            return !has(stored, fact) || (wasAlone(fact.deleted) && !rescued.isEmpty());
+        }
+        return fact.deleteSent
+                || has(stored, fact)
+                || (wasAlone(fact.written) && rescued.stream().anyMatch(record -> has(record, fact)));
+    }
+
+    private static boolean wasAlone(ClientAnswer answer) {
+        return answer.report().required() == 1;
+    }
+
+    private static boolean has(@Nullable StoredRecord record, Fact fact) {
+        return record != null
+                && record.key().equals(fact.key)
+                && record.object().values().stream()
+                        .anyMatch(sibling -> sibling.value().equals(fact.value));
+    }
+
+    private List<StoredRecord> unsettled(List<StoredRecord> records, boolean applies) {
+        List<RescueFate> fates = review(records, applies);
+        return IntStream.range(0, fates.size())
+                .filter(index -> !fates.get(index).isSettled())
+                .mapToObj(records::get)
+                .toList();
+    }
+
+    private List<RescueFate> review(List<StoredRecord> records, boolean applies) {
+        List<RescueFate> fates = new ArrayList<>();
+        home.onAny(process -> {
+            RescueReview review = new RescueReview(process.core());
+            if (applies) {
+                review.apply(records, fates::addAll);
+            } else {
+                review.sift(records, fates::addAll);
+            }
+        });
+        stage.await("the review of the rescued writes", () -> fates.size() == records.size(), () -> {});
+        return fates;
+    }
+
+    private void violated(String rule, Key key, String text) {
+        stage.findings().violated(rule, key.toString(), text);
+    }
+}

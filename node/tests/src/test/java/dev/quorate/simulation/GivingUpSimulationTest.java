@@ -1,0 +1,54 @@
+package dev.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.simulation.plan.GivingUpPlans;
+import dev.quorate.simulation.world.Subject;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A cluster that gives up disks by itself ends with every acknowledged write, in the store or rescued, and with as safe a placement. */
+class GivingUpSimulationTest {
+    @Test
+    void noSeedBreaksAnInvariant() {
+        Sweep sweep = new Sweep();
+        for (long seed : Seeds.simulatedSeeds(14)) {
+            RunReport report = Simulation.run(GivingUpPlans.plan(seed), new Subject());
+            assertThat(report.violations())
+                    .as(new SimCommand.OfGivingUp().replay(report.plan()))
+                    .isEmpty();
+            sweep.add(report);
+        }
+        if (Seeds.runsAllSeeds()) {
+            for (String counter : List.of("members_replaced_total", "sim_rescued_keys_total")) {
+                assertThat(sweep.counter(counter)).as(counter).isPositive();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Y9_A_REFILLING_OWNER_COUNTS, Y11",
+        "Y10_A_DATACENTER_IS_GIVEN_UP, Y10",
+        "Y11_NO_NOTE, Y11",
+        "Y11_A_RESTART_FORGETS_THE_NOTE, Y11",
+        "Y12_OTHER_VALUES_ARE_RESCUED_TOO, Y12",
+        "Y12_OTHER_VALUES_ARE_SUPERSEDED, Y12",
+        "Y12_ANY_RECORD_HOLDS_THE_WRITE, Y11",
+        "Y14_THE_SPREAD_IS_IGNORED, Y14"
+    })
+    @WithMistakes
+    void aMistakeIsCaught(String mistake, String invariant) {
+        long seed = CatchingSeeds.of(GivingUpSimulationTest.class)
+                .find(
+                        mistake,
+                        each -> Mistaken.run(GivingUpPlans.plan(each), mistake).violations().stream()
+                                .anyMatch(violation -> violation.invariant().equals(invariant)));
+        assertThat(Simulation.run(GivingUpPlans.plan(seed), new Subject()).violations())
+                .isEmpty();
+    }
+}
