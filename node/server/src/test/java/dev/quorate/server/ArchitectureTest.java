@@ -163,7 +163,7 @@ class ArchitectureTest {
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText",
                                 "AcceptedConnection CertificateTime CurrentTls TransportSecurity AuditFile AuditLog",
-                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess ReplacedData WarmUp")
+                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess ReplacedData RescuedWrites WarmUp")
                         .flatMap(names -> Stream.of(names.split(" ")))
                         .toList());
     }
