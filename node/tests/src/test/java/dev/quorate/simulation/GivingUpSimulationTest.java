@@ -14,6 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A cluster that gives up disks by itself ends with every acknowledged write, in the store or rescued, and with as safe a placement. */
 class GivingUpSimulationTest {
     @Test
+    void aShardWithoutSlotsDropsItsNote() {
+        assertThat(Simulation.run(GivingUpPlans.plan(1006), new Subject()).violations())
+                .isEmpty();
+    }
+
+    @Test
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
         for (long seed : Seeds.simulatedSeeds(14)) {

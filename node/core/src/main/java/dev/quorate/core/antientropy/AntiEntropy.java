@@ -267,6 +267,10 @@ public final class AntiEntropy {
             peer.look();
         }
         beginDue();
+        if (peers.isEmpty()) {
+            // A shard without slots has no exchanges, and its lone writes leave as hints.
+            local.loneWrites().caughtUp(local.loneWrites().endPeriod());
+        }
         boolean hurry = local.recovering().count() > 0 && HURRIED_TICK.compareTo(tick) < 0;
         node.timers().after(hurry ? HURRIED_TICK : tick, this::tick);
     }
