@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.testing.Patience;
@@ -127,7 +128,7 @@ final class StubConfigIT {
             System.out.printf(
                     "%s: served after %d ms and %d failed calls%n",
                     name, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), failures.size());
-            assertThat(failures).as(name).hasSizeLessThanOrEqualTo(MOST_FAILURES);
+            Budget.judgeCount(name + " " + failures, failures.size(), MOST_FAILURES);
         }
     }
 
