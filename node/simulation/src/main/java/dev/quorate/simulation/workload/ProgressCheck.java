@@ -72,8 +72,11 @@ final class ProgressCheck {
         }
     }
 
+    /** In the first moments of a freeze, the other owners still forward linearizable writes to that node, whichever client sends them. */
     private boolean hasFrozenBefore(Fault fault, RoutedCall call) {
-        return fault.kind() == Fault.Kind.PAUSE && originNanos + fault.atNanos() < call.startNanos;
+        boolean avoided = call.sent.stream().noneMatch(attempt -> attempt.node() == fault.machine());
+        long unnoticedNanos = avoided && call.kind() == CallKind.LINEARIZABLE ? NOTICED_WITHIN_NANOS : 0;
+        return fault.kind() == Fault.Kind.PAUSE && originNanos + fault.atNanos() + unnoticedNanos < call.startNanos;
     }
 
     static boolean hasFitMajority(List<Fault> faults, List<Integer> owners) {
