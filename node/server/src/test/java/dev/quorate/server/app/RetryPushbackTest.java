@@ -42,6 +42,7 @@ class RetryPushbackTest {
     void start(@TempDir Path folder) throws Exception {
         nodes = LocalNodes.withoutStarting(folder, 2, "");
         nodes.startAll(number -> nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+        nodes.awaitReady();
         List.of("latest", "counter", "linearizable").forEach(this::createBucket);
         context = LocalNodes.outlast(() -> nodes.kv(1).get(get("k"))).getContext();
         nodes.stop(2);
