@@ -1,5 +1,4 @@
 package dev.quorate.integration.ring;
-import dev.quorate.integration.process.Programs.Ended;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.ApplyRescuedWritesRequest;
 import dev.quorate.proto.admin.v1.RescueServiceGrpc;
 import java.nio.file.Path;
