@@ -138,7 +138,7 @@ public final class Shard {
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy, throttle);
         this.links = new Links(replica, config.links(), ports.links(), throttle);
         this.erasure = new SpanErasure(replica, transfers, antiEntropy);
-        this.linkReceiver = new LinkReceiver(replica, side, throttle);
+        this.linkReceiver = new LinkReceiver(replica, side, throttle, config.clusterNumber());
         this.collector = new Collector(
                 replica, config.clusterNumber(), links, throttle, config.scanRates(), this::onPeerRequest);
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());

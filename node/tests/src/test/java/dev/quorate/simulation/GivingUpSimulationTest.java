@@ -20,6 +20,12 @@ class GivingUpSimulationTest {
     }
 
     @Test
+    void aSumFromALinkedClusterSwallowsNoLoneIncrement() {
+        assertThat(Simulation.run(GivingUpPlans.plan(1404), new Subject()).violations())
+                .isEmpty();
+    }
+
+    @Test
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
         for (long seed : Seeds.simulatedSeeds(14)) {

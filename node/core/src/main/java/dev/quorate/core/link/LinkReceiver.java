@@ -18,6 +18,7 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,10 @@ public final class LinkReceiver {
     private final NodeContext node;
     private final ReplicaSide side;
     private final BackgroundThrottle throttle;
+    private final int ownCluster;
 
-    public LinkReceiver(LocalReplica local, ReplicaSide side, BackgroundThrottle throttle) {
+    public LinkReceiver(LocalReplica local, ReplicaSide side, BackgroundThrottle throttle, int ownCluster) {
+        this.ownCluster = ownCluster;
         this.throttle = throttle;
         this.local = local;
         this.node = local.node();
@@ -61,7 +64,7 @@ public final class LinkReceiver {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
             return;
         }
-        if (bucket == null) {
+        if (bucket == null || endangersLoneIncrements(bucket, object)) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
         }
@@ -94,6 +97,16 @@ public final class LinkReceiver {
                                 failure -> delivery.answered(owner, PeerReply.Refused.NOT_READY));
             }
         }
+    }
+
+    /** A sum above this node's floor may have been folded after the cluster gave it up, and would swallow what only it has (rules.md Y11). */
+    private boolean endangersLoneIncrements(Bucket bucket, VersionedObject object) {
+        CounterState counter = object.counter();
+        return counter != null
+                && local.loneWrites().isNoted()
+                && counter.added().sums().stream()
+                        .anyMatch(sum -> sum.cluster() == bucket.shareGroupIn(ownCluster)
+                                && sum.cut() > node.ring().state().floor());
     }
 
     /** Counts the owners that have one object on disk. No fallback counts: with too few owners, the mark stays (rules.md L5). */
