@@ -37,8 +37,12 @@ public record LoneNote(Dot dot, int seconds) {
      */
     public @Nullable StoredRecord writesIn(StoredRecord record) {
         VersionedObject object = record.object();
+        // Each event loop counts its own dots, so an old write of a busy one may have a higher dot than the note.
+        if (object.context().latestSeconds() < seconds) {
+            return null;
+        }
         if (object.counter() != null) {
-            return object.context().latestSeconds() < seconds ? null : new StoredRecord(record.key(), object, null);
+            return new StoredRecord(record.key(), object, null);
         }
         List<Sibling> own = object.siblings().stream().filter(this::includes).toList();
         if (own.isEmpty() || Ballots.areIn(object)) {

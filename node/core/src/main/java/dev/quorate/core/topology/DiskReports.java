@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record DiskReports(@Nullable RingState askedUnder, SortedMap<NodeId, PeerReply.DiskReport> answers) {
     public static final DiskReports NOT_ASKED = new DiskReports(null, Collections.emptySortedMap());
 
-    /** An answer holds only for the disk that gave it, and for its numbers of the slots. */
+    /** An answer holds only for the disk that gave it, and for its numbers of the slots. A disk that hangs may never give its data. */
     boolean isUnknown(NodeId member, RingState ring) {
         if (askedUnder == null) {
             return false;
@@ -25,6 +25,7 @@ public record DiskReports(@Nullable RingState askedUnder, SortedMap<NodeId, Peer
         PeerReply.DiskReport answer = answers.get(member);
         NodeEntry asked = askedUnder.node(member);
         return answer == null
+                || answer.hangs()
                 || asked == null
                 || ring.hasReplaced(member, asked.uuid())
                 || answer.log2Slots() != ring.table().log2Slots();

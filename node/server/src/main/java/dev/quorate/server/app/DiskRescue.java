@@ -91,6 +91,9 @@ final class DiskRescue {
             }
         }
         flush(note);
+        if (!complete) {
+            files.markIncomplete(note.dot().toString());
+        }
         LOG.warn(
                 "rescued the writes of {} keys to {}{}",
                 keys,

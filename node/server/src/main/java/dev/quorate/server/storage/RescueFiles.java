@@ -95,6 +95,12 @@ public final class RescueFiles {
         }
     }
 
+    /** Leaves a file that cannot be read, so that the status names it until an operator discards it. */
+    public void markIncomplete(String name) throws IOException {
+        FormerData.sync(DataDirectory.create(folder).resolve(".."));
+        DurableFile.write(folder.resolve(name + "-incomplete" + SUFFIX), new byte[0]);
+    }
+
     Bytes encode(List<StoredRecord> records) {
         ByteWriter out = new ByteWriter(1024);
         out.varint(FORMAT);

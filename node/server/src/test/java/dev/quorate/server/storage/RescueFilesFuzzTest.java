@@ -13,7 +13,6 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionRules;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -52,14 +51,15 @@ class RescueFilesFuzzTest {
     }
 
     @Test
-    void aFileThatIsCutShortOrFromAnotherClusterIsCountedButNotUsed() throws Exception {
+    void aFileThatIsIncompleteOrFromAnotherClusterIsCountedButNotUsed() throws Exception {
         RescueFiles files = new RescueFiles(directory, "one");
         files.write("full", records(RescueFiles.MOST_RECORDS));
-        Files.createFile(files.folder().resolve("cut.writes"));
+        files.markIncomplete("n4");
 
-        assertThat(files.counts()).isEqualTo(Map.of("cut", 1, "full", RescueFiles.MOST_RECORDS));
+        assertThat(files.counts()).isEqualTo(Map.of("n4-incomplete", 1, "full", RescueFiles.MOST_RECORDS));
         assertThat(files.read("full")).isEqualTo(records(RescueFiles.MOST_RECORDS));
-        assertThatThrownBy(() -> files.read("cut")).hasMessageContaining("cut.writes cannot be used");
+        assertThatThrownBy(() -> files.read("n4-incomplete"))
+                .hasMessageContaining("n4-incomplete.writes cannot be used");
         assertThatThrownBy(() -> new RescueFiles(directory, "other").read("full"))
                 .hasMessageContaining("it is from cluster one");
     }

@@ -269,6 +269,10 @@ class AutoReplacementTest {
                 .as("without an answer")
                 .contains("n2 shares slots with it and has not confirmed");
 
+        PeerReply.DiskReport hanging = new PeerReply.DiskReport(5, List.of(), true);
+        reports = new DiskReports(ring, new TreeMap<>(Map.of(new NodeId(1), whole, OTHER, hanging)));
+        assertThat(admission(empty)).as("beside a disk that hangs").isInstanceOf(Step.Not.class);
+
         reports = new DiskReports(ring, new TreeMap<>(Map.of(new NodeId(1), whole, OTHER, whole)));
         change(edit -> edit.paused(true));
         assertThat(admission(empty)).isInstanceOf(Step.To.class);
