@@ -8,6 +8,7 @@ import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Pauser;
 import dev.quorate.cli.faults.Pauses;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.Signals;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
@@ -262,10 +263,7 @@ public final class ClusterNode {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder(
-                        "kill", "-" + name, Long.toString(process("a signal").pid()))
-                .start();
-        assertThat(kill.waitFor()).as("kill -%s %s", name, id()).isZero();
+        Signals.send(name, process("a signal").toHandle());
     }
 
     private Process process(String need) {
