@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ProtectionGap;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
@@ -15,6 +16,7 @@ import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.SimProcess;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a cluster gives up a disk, and when it waits (rules.md Y5, Y9, Y15). */
 class GivingUpTest extends UnattendedCluster {
@@ -79,6 +82,38 @@ class GivingUpTest extends UnattendedCluster {
         assertThat(cluster.process(2).core().shard().replica().recovering().count())
                 .isPositive();
         assertThat(admit(3)).as("the admission").isInstanceOf(ChangeOutcome.Committed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aDamagedBlockHoldsUpNoAdmissionAfterARestart(int loops) {
+        mostLoops = loops;
+        found(3);
+        work(5);
+        cluster.kill(3);
+        inflict(Fault.Kind.DAMAGED_BLOCK, 2, 1);
+        pass(20);
+        restartWhileItRecovers(2);
+
+        assertThat(admit(3)).isInstanceOf(ChangeOutcome.Committed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aRefillOfDamagedSlotsHoldsUpAnAdmissionAfterARestart(int loops) {
+        mostLoops = loops;
+        found(3);
+        cluster.kill(3);
+        SimProcess process = cluster.process(2);
+        process.loop().run(() -> {
+            RecoveringSlots slots = process.core().shard().replica().recovering();
+            slots.beginAnew(IntStream.of(0));
+            slots.begin(0);
+        });
+        pass(1);
+        restartWhileItRecovers(2);
+
+        assertThat(admit(3).toString()).contains("n2 shares slots with it and is still fetching");
     }
 
     @Test
@@ -230,6 +265,15 @@ class GivingUpTest extends UnattendedCluster {
                 "n1 is replaced");
         assertCaught("Y15_A_HANGING_DISK_LEADS", this::theLeadingVoterIsReplacedWhenItsDiskHangs, "the leading voter");
         assertCaught("Y15_THE_MEMBER_IS_NOT_ASKED", this::aDiskThatWorksAgainInTheLastMomentStays, "members");
+    }
+
+    private void restartWhileItRecovers(int machine) {
+        SimProcess former = cluster.process(machine);
+        inflict(Fault.Kind.CRASH, machine, 1);
+        pass(20);
+        assertThat(cluster.process(machine)).isNotSameAs(former);
+        assertThat(cluster.process(machine).core().shards())
+                .anyMatch(shard -> shard.replica().recovering().count() > 0);
     }
 
     private void pause(boolean paused) {

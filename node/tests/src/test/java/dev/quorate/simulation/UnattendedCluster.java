@@ -47,6 +47,7 @@ abstract class UnattendedCluster {
     SimCluster cluster;
     int writes;
     long hintBytes = 1 << 20;
+    int mostLoops = 1;
 
     void assertAllWritesHaveThreeReplicas() {
         assertThat(acknowledged)
@@ -101,7 +102,7 @@ abstract class UnattendedCluster {
         Tuning tuning = new Tuning(links, Duration.ofHours(1), Duration.ofSeconds(nodes))
                 .replacingAfter(Duration.ofSeconds(REPLACE_AFTER_SECONDS));
         Deployment deployment = new Deployment(datacenters, usual.level(), 0, 0, usual.lifecycle());
-        return new ClusterSpec(number, setup, deployment, tuning, 1, List.of(), List.of());
+        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, List.of(), List.of());
     }
 
     /** Several clusters are linked. The tests break and use the first one. */

@@ -19,6 +19,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -41,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * finish as soon as each has completed exchanges with the other owners of its slots. Confined to the event loop.
  */
 public final class RecoveringSlots {
+    /**
+     * One bit for each slot. A zero byte at the end says that none of them is being refilled. Release 1.2.0 ignores that byte and drops it with its next
+     * change, whereas it would leave an entry with another key behind.
+     */
     private static final Bytes KEY = Bytes.utf8("recovering-slots");
     /**
      * The number of slots to which the bits under {@link #KEY} refer, as a power of two: the slots may be split between
@@ -62,8 +67,8 @@ public final class RecoveringSlots {
     // The epoch by which this node had taken the place of another disk; 0 if it has not.
     private final long successorSince;
     private BitSet recovering = new BitSet();
-    // Those that recover only because this process has erased a damaged block.
-    private final BitSet onlyDamaged = new BitSet();
+    // Those that recover only because this node has erased a damaged block.
+    private BitSet onlyDamaged = new BitSet();
     private final SortedMap<Integer, SortedSet<NodeId>> exchangedWith = new TreeMap<>();
     // By slot and peer: ranges with records of the peer that this node cannot store, in slots whose other reads it
     // answers.
@@ -119,7 +124,8 @@ public final class RecoveringSlots {
             recovering = new SlotSet(recovering, before.table().log2Slots())
                     .splitInto(now.table().log2Slots());
             exchangedWith.clear();
-            onlyDamaged.clear();
+            onlyDamaged = new SlotSet(onlyDamaged, before.table().log2Slots())
+                    .splitInto(now.table().log2Slots());
         }
         BitSet former = (BitSet) recovering.clone();
         done.retainAll(now.moves().stream().map(Move::id).collect(Collectors.toSet()));
@@ -145,10 +151,13 @@ public final class RecoveringSlots {
     /** This node owns the slot, but may lack writes that it, or the owner that it replaces, acknowledged. */
     public void begin(int slot) {
         Check.state(node.table().owns(node.self(), slot), "only an owner recovers slot %d", slot);
+        boolean wasOnlyDamaged = onlyDamaged.get(slot);
         onlyDamaged.clear(slot);
         if (node.table().width() > 1 && !recovering.get(slot)) {
             exchangedWith.remove(slot);
             recovering.set(slot);
+            node.commitWithoutWaiting(batch());
+        } else if (wasOnlyDamaged) {
             node.commitWithoutWaiting(batch());
         }
     }
@@ -227,7 +236,7 @@ public final class RecoveringSlots {
         return node.storage().get(Table.META, KEY).thenCompose(bytes -> {
             if (bytes != null) {
                 return node.storage().get(Table.META, CUT).thenApply(cut -> {
-                    resume(decode(bytes, cut, node.table().log2Slots()));
+                    resume(decode(bytes, cut, node.table().log2Slots()), marksRefill(bytes));
                     oldCopy = cut != null && marksOldCopy(cut) && !recovering.isEmpty();
                     return DiskState.KNOWN;
                 });
@@ -246,8 +255,9 @@ public final class RecoveringSlots {
     }
 
     /** The last process may have stored the ring, but not yet the recovering slots that follow from it. */
-    private void resume(SlotSet stored) {
+    private void resume(SlotSet stored, boolean refills) {
         recovering = stored.splitInto(node.table().log2Slots());
+        onlyDamaged = refills ? new BitSet() : (BitSet) recovering.clone();
         markTakenOver(node.ring().state());
         if (node.table().width() == 1) {
             // No other owner is left to recover from.
@@ -266,8 +276,18 @@ public final class RecoveringSlots {
     private WriteBatch batch() {
         BitSet notWhole = (BitSet) recovering.clone();
         lacking.keySet().forEach(notWhole::set);
-        return WriteBatch.put(Table.META, KEY, Bytes.owning(notWhole.toByteArray()))
+        boolean refills = !recovering.stream().allMatch(onlyDamaged::get);
+        return WriteBatch.put(Table.META, KEY, encode(notWhole, refills))
                 .andPut(Table.META, CUT, cut(node.table().log2Slots(), oldCopy));
+    }
+
+    private static Bytes encode(BitSet slots, boolean refills) {
+        byte[] bits = slots.toByteArray();
+        return Bytes.owning(refills || slots.isEmpty() ? bits : Arrays.copyOf(bits, bits.length + 1));
+    }
+
+    private static boolean marksRefill(Bytes slots) {
+        return slots.length() > 0 && slots.at(slots.length() - 1) != 0;
     }
 
     private static Bytes cut(int log2Slots, boolean oldCopy) {
@@ -296,7 +316,7 @@ public final class RecoveringSlots {
         }
         for (ShardRange range : entries.ranges()) {
             BitSet own = SlotSet.within(range, log2Slots, former).slots();
-            entries.put(range, KEY, Bytes.owning(own.toByteArray()));
+            entries.put(range, KEY, encode(own, slots.stream().anyMatch(RecoveringSlots::marksRefill)));
             entries.put(range, CUT, cut(log2Slots, cuts.stream().anyMatch(RecoveringSlots::marksOldCopy)));
         }
     }
