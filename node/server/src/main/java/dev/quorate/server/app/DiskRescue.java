@@ -69,7 +69,9 @@ final class DiskRescue {
             throw new IOException(
                     "the cluster has given up this disk, and the writes that only it may have cannot be copied to "
                             + files.folder() + ": " + failed
-                            + ". The data is unchanged: free space or repair the disk, and start the node again",
+                            + ". The data is unchanged. Next: free space, repair the disk, or move that folder to another"
+                            + " volume and leave a symbolic link in its place; then start the node again."
+                            + " To accept the loss of these writes, start it with an empty storage.dir",
                     failed);
         } finally {
             loop.stop();

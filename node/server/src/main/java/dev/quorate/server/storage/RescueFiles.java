@@ -84,9 +84,7 @@ public final class RescueFiles {
 
     /** On disk when it returns. Without records, the file is deleted. */
     public void write(String name, List<StoredRecord> records) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            FormerData.sync(DataDirectory.create(folder).resolve(".."));
-        }
+        createFolder();
         if (records.isEmpty()) {
             Files.deleteIfExists(folder.resolve(name + SUFFIX));
             FormerData.sync(folder);
@@ -97,8 +95,15 @@ public final class RescueFiles {
 
     /** Leaves a file that cannot be read, so that the status names it until an operator discards it. */
     public void markIncomplete(String name) throws IOException {
-        FormerData.sync(DataDirectory.create(folder).resolve(".."));
+        createFolder();
         DurableFile.write(folder.resolve(name + "-incomplete" + SUFFIX), new byte[0]);
+    }
+
+    /** An operator may have put a link to another volume in its place. */
+    private void createFolder() throws IOException {
+        if (!Files.isDirectory(folder)) {
+            FormerData.sync(DataDirectory.create(folder).resolve(".."));
+        }
     }
 
     Bytes encode(List<StoredRecord> records) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.Fuzzing;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.CorruptRecordException;
@@ -13,6 +14,7 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionRules;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,5 +64,19 @@ class RescueFilesFuzzTest {
                 .hasMessageContaining("n4-incomplete.writes cannot be used");
         assertThatThrownBy(() -> new RescueFiles(directory, "other").read("full"))
                 .hasMessageContaining("it is from cluster one");
+    }
+
+    @Test
+    void theFolderMayBeALinkToAnotherVolume(@TempDir Path volume) throws Exception {
+        RescueFiles files = new RescueFiles(directory, "one");
+        Files.createSymbolicLink(files.folder(), volume);
+
+        files.write("some", records(2));
+        files.markIncomplete("n4");
+        FormerData.moveAside(directory, new NodeId(4), FormerData.Fate.REPLACED);
+
+        assertThat(volume.resolve("some.writes")).isRegularFile();
+        assertThat(files.counts()).isEqualTo(Map.of("n4-incomplete", 1, "some", 2));
+        assertThat(files.read("some")).isEqualTo(records(2));
     }
 }
