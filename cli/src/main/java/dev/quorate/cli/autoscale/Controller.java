@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,7 +55,7 @@ final class Controller {
     Controller(
             ScaledCluster cluster, Machines machines, Settings settings, Supplier<Instant> clock, Consumer<Event> log) {
         this.cluster = cluster;
-        this.soleWrites = new SoleWrites(cluster);
+        this.soleWrites = new SoleWrites(cluster, settings.timing());
         this.machines = machines;
         this.settings = settings;
         this.clock = clock;
@@ -83,10 +84,17 @@ final class Controller {
             if (members.getMoves() > 0) {
                 cluster.lostKeys().forEach(warning -> report(Event.Kind.WAITS, warning));
             }
-            carryOut(look, Step.after(look, memory, settings.timing()));
+            carryOut(look, decide(look));
             return true;
         });
         return events.stream().noneMatch(event -> event.kind() == Event.Kind.FAILS);
+    }
+
+    /** A machine that has to stay changes the total of an order, so the step is then decided again. */
+    private List<Action> decide(Look look) {
+        List<Action> actions = Step.after(look, memory, settings.timing());
+        Map<String, String> kept = soleWrites.objectionsToReleases(look, actions);
+        return kept.isEmpty() ? actions : Step.after(look, memory, settings.timing(), kept);
     }
 
     private void carryOut(Look look, List<Action> actions) throws InterruptedException {
@@ -123,7 +131,7 @@ final class Controller {
             report(Event.Kind.WAITS, machine.name() + " stays: a node has joined from it meanwhile");
             return false;
         }
-        Optional<String> objection = soleWrites.objectionToRelease(again, machine);
+        Optional<String> objection = soleWrites.objectionToRelease(again, release);
         if (objection.isPresent()) {
             report(Event.Kind.WAITS, machine.name() + " stays: " + objection.get());
             return false;

@@ -1,49 +1,81 @@
 package dev.quorate.cli.autoscale;
 
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Keeps the controller from giving away a machine that has the only copy of acknowledged writes. */
+/** Keeps the controller from giving away a machine that may have the only copy of acknowledged writes. */
 final class SoleWrites {
     private final ScaledCluster cluster;
+    private final Timing timing;
+    /** By member, whether it had such writes at its last answer. A node is silent while it rescues them, which can take long. */
+    private final Map<String, Boolean> lastAnswers = new HashMap<>();
+    /** By member. A controller that restarts waits anew. */
+    private final Map<String, Instant> silentSince = new HashMap<>();
 
-    /** The listed machines that had such writes at their last answer. A node is silent while it rescues them, which can take long. */
-    private final Set<String> holders = new HashSet<>();
-
-    SoleWrites(ScaledCluster cluster) {
+    SoleWrites(ScaledCluster cluster, Timing timing) {
         this.cluster = cluster;
+        this.timing = timing;
+    }
+
+    /** By the name of the machine, why it has to stay although one of these actions releases it. */
+    Map<String, String> objectionsToReleases(Look look, List<Action> actions) {
+        Set<String> listed = look.members().stream()
+                .filter(member -> look.machineOf(member).isPresent())
+                .map(Member::getId)
+                .collect(Collectors.toSet());
+        lastAnswers.keySet().retainAll(listed);
+        silentSince.keySet().retainAll(listed);
+        Map<String, String> objections = new HashMap<>();
+        for (Action action : actions) {
+            if (action instanceof Action.Release release) {
+                objectionToRelease(look, release)
+                        .ifPresent(why -> objections.put(release.machine().name(), why));
+            }
+        }
+        return objections;
     }
 
     /** Why a machine without a member has to stay; empty if it may go. */
-    Optional<String> objectionToRelease(Look look, Machine machine) {
-        holders.retainAll(
-                look.inventory().machines().stream().map(Machine::name).toList());
-        Member last = look.members().stream()
+    Optional<String> objectionToRelease(Look look, Action.Release release) {
+        Machine machine = release.machine();
+        // A replaced node returns under a new id, and is dropped with its rescued writes if it dies before its join.
+        List<Member> latest = look.members().stream()
                 .filter(member -> Look.isOn(machine, member))
-                .max(Comparator.comparingInt(Look::number))
-                .orElse(null);
-        if (last == null || last.getStatus() != MemberStatus.MEMBER_STATUS_REMOVED) {
-            holders.remove(machine.name());
+                .sorted(Comparator.comparingInt(Look::number).reversed())
+                .limit(2)
+                .toList();
+        if (latest.stream().noneMatch(SoleWrites::isRemoved)) {
             return Optional.empty();
         }
-        cluster.viewOf(last).ifPresent(view -> {
-            if (view.getHasLoneWrites() || view.getRescuedKeys() > 0) {
-                holders.add(machine.name());
-            } else {
-                holders.remove(machine.name());
-            }
-        });
-        return holders.contains(machine.name())
-                ? Optional.of(
-                        last.getId()
-                                + " has acknowledged writes that no other node may have. Let it reach its peers again, or release it yourself")
+        Member last = latest.get(0);
+        boolean answers = ask(last);
+        if (hasWrites(last)) {
+            return Optional.of(
+                    last.getId()
+                            + " has acknowledged writes that no other node may have. Let it reach its peers again, or release it yourself");
+        }
+        boolean leftWithoutAny = !isRemoved(last) && lastAnswers.containsKey(last.getId());
+        if (answers || leftWithoutAny || machine.ended() || release.failed()) {
+            return Optional.empty();
+        }
+        Instant end =
+                silentSince.computeIfAbsent(last.getId(), id -> look.now()).plus(timing.silenceBeforeRelease());
+        return look.now().isBefore(end)
+                ? Optional.of(last.getId()
+                        + " does not answer, and may have writes that no other node has. It is released at "
+                        + end.truncatedTo(ChronoUnit.SECONDS) + "; if its disk is lost, you can release it yourself")
                 : Optional.empty();
     }
 
@@ -55,10 +87,39 @@ final class SoleWrites {
                 .toList();
         return look.members().stream()
                 .filter(member -> leaving.contains(member.getId()))
-                .filter(member -> cluster.viewOf(member)
-                        .filter(view -> view.getRescuedKeys() > 0)
-                        .isPresent())
-                .findFirst()
-                .map(member -> member.getId() + " has rescued writes: see 'kvctl rescue ls'");
+                .flatMap(member -> objectionToLeave(member).stream())
+                .findFirst();
+    }
+
+    private Optional<String> objectionToLeave(Member member) {
+        if (ask(member)) {
+            return hasWrites(member)
+                    ? Optional.of(member.getId() + " has rescued writes: see 'kvctl rescue ls'")
+                    : Optional.empty();
+        }
+        // A node that died before its join would hold up the joins of the same plan.
+        return Look.isJoining(member) && !Step.isHeard(member)
+                ? Optional.empty()
+                : Optional.of(member.getId() + " does not answer at " + member.getAdminAddress()
+                        + ", and may have rescued writes");
+    }
+
+    /** Returns whether the node has answered. One that leaves hands its lone writes over, but not its rescued ones. */
+    private boolean ask(Member member) {
+        Optional<GetClusterResponse> answer = cluster.viewOf(member);
+        answer.ifPresent(view -> {
+            lastAnswers.put(
+                    member.getId(), view.getRescuedKeys() > 0 || (isRemoved(member) && view.getHasLoneWrites()));
+            silentSince.remove(member.getId());
+        });
+        return answer.isPresent();
+    }
+
+    private boolean hasWrites(Member member) {
+        return lastAnswers.getOrDefault(member.getId(), false);
+    }
+
+    private static boolean isRemoved(Member member) {
+        return member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED;
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,6 +34,7 @@ final class Step {
     private final Look look;
     private final Memory memory;
     private final Timing timing;
+    private final Map<String, String> kept;
     private final List<Action> actions = new ArrayList<>();
 
     /** Joining nodes that are ready and wanted. */
@@ -46,10 +48,11 @@ final class Step {
     /** Whether wanted nodes are still to come. */
     private boolean moreAreComing;
 
-    private Step(Look look, Memory memory, Timing timing) {
+    private Step(Look look, Memory memory, Timing timing, Map<String, String> kept) {
         this.look = look;
         this.memory = memory;
         this.timing = timing;
+        this.kept = kept;
     }
 
     /**
@@ -57,8 +60,13 @@ final class Step {
      * @return in the order in which to try them; of several commits, only one is made
      */
     static List<Action> after(Look look, Memory memory, Timing timing) {
+        return after(look, memory, timing, Map.of());
+    }
+
+    /** @param kept by the name of a machine, why it must not be released */
+    static List<Action> after(Look look, Memory memory, Timing timing, Map<String, String> kept) {
         String obstacle = obstacle(look);
-        return obstacle == null ? new Step(look, memory, timing).decide() : List.of(new Action.Wait(obstacle));
+        return obstacle == null ? new Step(look, memory, timing, kept).decide() : List.of(new Action.Wait(obstacle));
     }
 
     private static @Nullable String obstacle(Look look) {
@@ -107,7 +115,7 @@ final class Step {
                 .sum();
         boolean grows =
                 wanted > nodes && look.racks().contains(rack) && joinsHeld().isEmpty();
-        Vacancies vacancies = new Vacancies(look, memory, timing, rack, wanted > nodes);
+        Vacancies vacancies = new Vacancies(look, memory, timing, rack, wanted > nodes, kept);
         if (askBack(rack)) {
             return;
         }

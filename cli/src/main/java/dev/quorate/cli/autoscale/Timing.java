@@ -20,4 +20,9 @@ record Timing(Duration interval, Duration patience) {
     Duration failureWindow() {
         return patience.multipliedBy(6);
     }
+
+    /** How long the machine of a replaced node stays while it does not answer: a day by default, in which most cut lines are repaired. */
+    Duration silenceBeforeRelease() {
+        return patience.multipliedBy(144);
+    }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Judges the machines of one rack that have no member: some still start, and the others are released. Pure. */
@@ -23,7 +24,7 @@ final class Vacancies {
     private int released;
 
     /** @param wantsMore whether the rack lacks nodes */
-    Vacancies(Look look, Memory memory, Timing timing, String rack, boolean wantsMore) {
+    Vacancies(Look look, Memory memory, Timing timing, String rack, boolean wantsMore, Map<String, String> kept) {
         this.look = look;
         this.memory = memory;
         this.timing = timing;
@@ -32,6 +33,9 @@ final class Vacancies {
         Machine blocker = null;
         for (Machine machine : lastFirst) {
             Action action = look.activeOn(machine).isEmpty() ? judge(machine, wantsMore) : null;
+            if (kept.containsKey(machine.name())) {
+                action = new Action.Wait(machine.name() + " stays: " + kept.get(machine.name()));
+            }
             if (action instanceof Action.Release && blocker != null) {
                 actions.add(new Action.Wait(machine.name() + " has no node, but " + blocker.name()
                         + " must be released before it. If you restart it, it joins as a new node"));

@@ -73,6 +73,54 @@ class ControllerLawTest {
         assertThat(world.machines).hasSize(3);
     }
 
+    @Test
+    void aSilentMachineStaysForADayAndAnotherTakesItsPlaceMeanwhile() {
+        World world = new World(0);
+        world.faulty = false;
+        Machine silent = world.make();
+        world.cluster.add(silent.host(), MemberStatus.MEMBER_STATUS_REMOVED).died = world.cluster.now;
+        world.cluster.wanted.put("rack1", 4);
+
+        world.runFor(Duration.ofMinutes(20));
+        assertThat(world.cluster.count(MemberStatus.MEMBER_STATUS_NORMAL)).isEqualTo(4);
+        world.skip(Duration.ofHours(23));
+        assertThat(world.machines).hasSize(5).contains(silent);
+        assertThat(world.log.toString()).contains("m3 stays: n4 does not answer", "released at 2030-01-02T00:");
+
+        world.skip(Duration.ofHours(1));
+        assertThat(world.machines).hasSize(4).doesNotContain(silent);
+    }
+
+    @Test
+    void aMachineThatReturnsAndDiesBeforeItsJoinStaysToo() {
+        World world = new World(0);
+        world.faulty = false;
+        String host = world.make().host();
+        world.cluster.add(host, MemberStatus.MEMBER_STATUS_REMOVED);
+        world.cluster.add(host, MemberStatus.MEMBER_STATUS_JOINING).died = world.cluster.now;
+
+        world.runFor(Duration.ofMinutes(20));
+
+        assertThat(world.machines).hasSize(4);
+        assertThat(world.log.toString()).contains("m3 stays: n5 does not answer");
+    }
+
+    @Test
+    void aNodeLeavesOnlyAfterItHasSaidThatItHasNoRescuedWrites() {
+        World world = new World(0);
+        world.faulty = false;
+        ModelCluster.Node surplus = world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_NORMAL);
+        surplus.answersController = false;
+        world.cluster.wanted.put("rack1", 3);
+        world.runFor(Duration.ofMinutes(5));
+        assertThat(world.cluster.commits).isEmpty();
+        assertThat(world.log.toString()).contains("may have rescued writes");
+
+        surplus.answersController = true;
+        world.runFor(Duration.ofMinutes(5));
+        assertThat(world.machines).hasSize(3);
+    }
+
     private static final class Killed extends Error {}
 
     private static final class World implements Machines {
@@ -113,11 +161,20 @@ class ControllerLawTest {
             assertThat(cluster.count(MemberStatus.MEMBER_STATUS_NORMAL))
                     .as("%s", log)
                     .isEqualTo(wanted);
+            assertThat(machines)
+                    .as("%s", log)
+                    .hasSize(wanted + (int) cluster.count(MemberStatus.MEMBER_STATUS_REMOVED));
+            skip(Duration.ofDays(1));
             assertThat(machines).as("%s", log).hasSize(wanted);
             assertThat(log).noneMatch(line -> line.contains("Exception"));
             int commits = cluster.commits.size();
             runFor(Duration.ofMinutes(15));
             assertThat(cluster.commits).hasSize(commits);
+        }
+
+        private void skip(Duration time) {
+            cluster.now = cluster.now.plus(time);
+            runFor(Duration.ofMinutes(2));
         }
 
         private void runFor(Duration time) {

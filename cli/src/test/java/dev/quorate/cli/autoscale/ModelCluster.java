@@ -48,6 +48,7 @@ final class ModelCluster implements ScaledCluster {
         int slots;
         GetClusterResponse view = GetClusterResponse.getDefaultInstance();
         Instant started = now;
+        boolean answersController = true;
 
         @Nullable
         Instant died;
@@ -150,7 +151,7 @@ final class ModelCluster implements ScaledCluster {
     @Override
     public Optional<GetClusterResponse> viewOf(Member member) {
         return Optional.of(nodes.get(Look.number(member) - 1))
-                .filter(node -> node.died == null)
+                .filter(node -> node.died == null && node.answersController)
                 .map(node -> node.view);
     }
 
