@@ -68,6 +68,17 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aNodeWithRescuedWritesDoesNotLeave() {
+        node.rescuedKeys = 6;
+        Run refused = kvctl("cluster", "leave", "n1", "2");
+        assertThat(refused.exitCode()).isEqualTo(6);
+        assertThat(refused.err()).contains("warning: n1 does not answer", "n2 has rescued writes of 6 keys");
+
+        node.rescuedKeys = 0;
+        assertThat(kvctl("cluster", "leave", "n2").out()).isEqualTo("STAGED\nn2 leaves\n");
+    }
+
+    @Test
     void aSecondChangeOfANodeNamesTheOneThatItReplaces() {
         kvctl("cluster", "relabel", "n1", "--rack", "r7");
         assertThat(kvctl("cluster", "relabel", "n1", "--rack", "r7").err()).doesNotContain("warning");

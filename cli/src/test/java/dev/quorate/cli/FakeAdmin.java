@@ -88,6 +88,8 @@ final class FakeAdmin implements AutoCloseable {
 
     volatile boolean hasAddressOfFirst;
 
+    volatile long rescuedKeys;
+
     /** Whether plans would fill the disk of n2. */
     volatile boolean lacksRoom;
 
@@ -433,6 +435,7 @@ final class FakeAdmin implements AutoCloseable {
                             .setMoves(left)
                             .setPaused(paused)
                             .addVoters("n1")
+                            .setRescuedKeys(rescuedKeys)
                             .addMembers(member("n1")
                                     .setStatus(MemberStatus.MEMBER_STATUS_NORMAL)
                                     .setSlotsLeaving(left)

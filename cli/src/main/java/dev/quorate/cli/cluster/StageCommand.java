@@ -5,11 +5,13 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
@@ -136,10 +138,32 @@ abstract class StageCommand extends KvctlCommand {
 
         @Override
         List<StagedChange> changes(AdminConnection admin) {
+            List<String> ids = nodes.stream().map(StageCommand::node).toList();
+            ClusterChanges.members(admin).stream()
+                    .filter(member -> ids.contains(member.getId()) && ClusterChanges.takesPart(member))
+                    .forEach(member -> requireNoRescuedWrites(admin, member));
             return nodes.stream()
                     .map(node -> of(node).setLeave(StagedChange.Leave.getDefaultInstance())
                             .build())
                     .toList();
+        }
+
+        /** They are in files that no transfer moves. */
+        private void requireNoRescuedWrites(AdminConnection admin, Member member) {
+            long keys;
+            try {
+                keys = admin.callAt(member.getAdminAddress(), Stubs::getCluster).getRescuedKeys();
+            } catch (CommandFailure silent) {
+                say("warning: " + member.getId()
+                        + " does not answer, and may have rescued writes; run 'kvctl rescue ls' before the commit");
+                return;
+            }
+            if (keys > 0) {
+                throw CommandFailure.precondition(
+                        member.getId() + " has rescued writes of " + Quantities.count(keys, "key")
+                                + ", which would leave with it; nothing was staged",
+                        "see them with 'kvctl rescue ls', and apply or discard them");
+            }
         }
     }
 
