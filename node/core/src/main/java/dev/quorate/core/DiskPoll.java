@@ -5,6 +5,7 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
@@ -17,7 +18,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Asks the members about their disks before one is given up, and answers that question for this node. Confined to the first event loop. */
 final class DiskPoll {
@@ -27,12 +30,19 @@ final class DiskPoll {
     private final Shards shards;
     private final OwnNode own;
     private final Predicate<NodeId> isDown;
+    private final Function<NodeId, Work.NodeCondition> announced;
 
-    DiskPoll(NodeContext node, Shards shards, OwnNode own, Predicate<NodeId> isDown) {
+    DiskPoll(
+            NodeContext node,
+            Shards shards,
+            OwnNode own,
+            Predicate<NodeId> isDown,
+            Function<NodeId, Work.NodeCondition> announced) {
         this.node = node;
         this.shards = shards;
         this.own = own;
         this.isDown = isDown;
+        this.announced = announced;
     }
 
     /** The reports before any member has answered. Below level 9 none is asked, since no command could confirm a loss and so end the wait. */
@@ -59,13 +69,9 @@ final class DiskPoll {
                     // A member with an earlier ring does not know all slots that it has to restore.
                     answers.put(member, withRestored(report, member, ring));
                 } else if (reply instanceof PeerReply.Pong) {
-                    // Release 1.2.0 says only that it runs.
-                    answers.put(
-                            member,
-                            withRestored(
-                                    new PeerReply.DiskReport(ring.table().log2Slots(), List.of(), false),
-                                    member,
-                                    ring));
+                    PeerReply.DiskReport assumed =
+                            assumedFrom(announced.apply(member), ring.table().log2Slots());
+                    answers.put(member, withRestored(assumed, member, ring));
                 }
                 outstanding.remove(member);
                 if (outstanding.isEmpty()) {
@@ -73,6 +79,15 @@ final class DiskPoll {
                 }
             });
         }
+    }
+
+    /** Release 1.2.0 answers only that it runs. Its gossip says whether it may lack writes, but not in which slots. */
+    static PeerReply.DiskReport assumedFrom(Work.NodeCondition condition, int log2Slots) {
+        boolean hasAll = condition == Work.NodeCondition.SOUND || condition == Work.NodeCondition.FILLING;
+        return new PeerReply.DiskReport(
+                log2Slots,
+                hasAll ? List.of() : IntStream.range(0, 1 << log2Slots).boxed().toList(),
+                false);
     }
 
     private static PeerReply.DiskReport withRestored(PeerReply.DiskReport report, NodeId member, RingState ring) {

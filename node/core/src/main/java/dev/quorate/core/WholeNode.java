@@ -104,7 +104,11 @@ public final class WholeNode implements NodeServices {
         topology.onOldCopy(floor -> withdraw());
         topology.watchDisks(membership::diskHangs);
         this.diskPoll = new DiskPoll(
-                node, shards, (from, request, timeout, answer) -> onPeerRequest(from, request, answer), this::isDown);
+                node,
+                shards,
+                (from, request, timeout, answer) -> onPeerRequest(from, request, answer),
+                this::isDown,
+                membership::conditionOf);
         this.replacements = topology.replacements(new Gossiped());
         this.chores = new RingChores(node, topology, membership, shards);
         this.damage = new DamageRepair(node, shards);

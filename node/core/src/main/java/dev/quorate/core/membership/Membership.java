@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's part in failure detection: a round of gossip each second, a check for members whose heartbeats stopped,
@@ -122,9 +123,18 @@ public final class Membership implements PeerCalls.Verdicts {
 
     /** Whether the member has announced that its disk hangs. */
     public boolean diskHangs(NodeId member) {
-        int index = members.indexOf(member);
-        Work work = index < 0 ? null : view.announcement(index).work();
+        Work work = workOf(member);
         return work != null && work.diskHangs();
+    }
+
+    public Work.NodeCondition conditionOf(NodeId member) {
+        Work work = workOf(member);
+        return work == null ? Work.NodeCondition.UNKNOWN : work.condition();
+    }
+
+    private @Nullable Work workOf(NodeId member) {
+        int index = members.indexOf(member);
+        return index < 0 ? null : view.announcement(index).work();
     }
 
     private FailureDetector detector() {
