@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.core.ring.Member;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
@@ -106,7 +107,21 @@ public final class JoinClient {
                 cluster.node(),
                 cluster.clusterId(),
                 cluster.ring().version());
+        Optional.ofNullable(cluster.ring().node(cluster.node()))
+                .flatMap(entry -> placementWarning(self, entry.placement()))
+                .ifPresent(LOG::warn);
         return cluster;
+    }
+
+    /** A machine that returns keeps its labels (rules.md Y13), and only an operator knows whether it has moved. */
+    static Optional<String> placementWarning(JoinRequest asked, Member given) {
+        if (given.datacenter().equals(asked.getDatacenter()) && given.rack().equals(asked.getRack())) {
+            return Optional.empty();
+        }
+        return Optional.of("this node keeps datacenter " + given.datacenter() + " and rack " + given.rack()
+                + ", which it had in the cluster, although its configuration differs. If the machine has moved, wait until it has joined, run"
+                + " 'kvctl cluster relabel " + given.id() + " --datacenter " + asked.getDatacenter() + " --rack "
+                + asked.getRack() + "', and commit that");
     }
 
     private ClusterSettings await(Duration patience, BiConsumer<Port, ServerBuilder<?>> guard)
