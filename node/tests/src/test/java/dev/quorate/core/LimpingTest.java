@@ -144,6 +144,30 @@ class LimpingTest {
     }
 
     @Test
+    void aNodeThatIsCutOffJustAfterItsPeersStartedIsUnfit() {
+        IntStream.of(B, C, D, ConsensusWorld.E).forEach(peer -> world.node(peer).start());
+        world.pass(Duration.ofSeconds(2));
+        assertThat(fitness(B).share()).isZero();
+
+        world.lose(touches(A));
+        world.pass(Duration.ofSeconds(10));
+
+        assertThat(fitness(A).isFit()).isFalse();
+        assertThat(fitness(B).isFit()).isTrue();
+    }
+
+    @Test
+    void aNodeThatIsCutOffWhileItsPeersAreSlowIsUnfit() {
+        IntStream.of(B, C).forEach(peer -> world.node(peer).storage.holdSyncs());
+        ClientCalls.begun(after(3000, write(A, "new")));
+
+        world.lose(touches(A));
+        world.pass(Duration.ofSeconds(10));
+
+        assertThat(fitness(A).isFit()).isFalse();
+    }
+
+    @Test
     void aHeldWriteBeginsWhenTheOwnersAnswerAgain() {
         Runnable release = world.park(touches(A));
         ClientCalls.begun(after(150, get(A)));

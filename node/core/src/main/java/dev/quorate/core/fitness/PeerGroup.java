@@ -24,6 +24,9 @@ final class PeerGroup {
     /** Less than the silence after which a peer is given up. So a peer that was heard within it proves that this node is not cut off. */
     private static final long LATELY_NANOS = Duration.ofMillis(500).toNanos();
 
+    /** A peer that has been silent for so long may have recovered from whatever it announced last. */
+    private static final long OUTDATED_NANOS = Duration.ofSeconds(3).toNanos();
+
     private static final long ROUTE_KEPT_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final NodeContext node;
@@ -91,12 +94,12 @@ final class PeerGroup {
 
     /**
      * Returns the delay that a majority stays within, if each of them is that fast; otherwise -1. A silent peer counts with its last delay, since this
-     * node may be the one that is cut off. A dead peer, or one of an earlier release, has none.
+     * node may be the one that is cut off, and as fast once that is outdated. A dead peer, or one of an earlier release, has none.
      */
     long majorityDelayNanos(LongPredicate fast) {
         List<Long> delays = new ArrayList<>(members.size());
         for (NodeId peer : members) {
-            long delayNanos = peers.delayNanos(peer);
+            long delayNanos = mayHaveRecovered(peer) ? 0 : peers.delayNanos(peer);
             if (delayNanos != PeerReply.Pong.NO_DELAY && fast.test(delayNanos)) {
                 delays.add(delayNanos);
             }
@@ -106,7 +109,15 @@ final class PeerGroup {
     }
 
     boolean hasFitPeer() {
-        return members.stream().anyMatch(peer -> !isDead(peer) && peers.share(peer) > 0);
+        return members.stream().anyMatch(peer -> !isDead(peer) && (peers.share(peer) > 0 || mayHaveRecovered(peer)));
+    }
+
+    /** Otherwise a node that was cut off while its peers were slow, or had just started, would ask for calls until it is connected again. */
+    private boolean mayHaveRecovered(NodeId peer) {
+        return !peers.answering(peer)
+                && peers.delayNanos(peer) != PeerReply.Pong.NO_DELAY
+                && !peers.heardSince(peer, node.clock().nanos() - OUTDATED_NANOS)
+                && networkNanos() >= Delays.CAP_NANOS;
     }
 
     private boolean isDead(NodeId peer) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param share from 0 to {@link OwnerOrder#FULL_SHARE}: how many of its keys the node asks for
  * @param limp why the share is 0; null if it is not, or if the node has just started or is stopping
  * @param latePeers those that answer this node's pings much later than the others, ascending
- * @param hasFitPeer whether a peer that is not known to be dead has announced a share above 0
+ * @param hasFitPeer whether a peer that is not known to be dead has announced a share above 0, or may have one since this node was cut off
  */
 public record Fitness(
         int share,
