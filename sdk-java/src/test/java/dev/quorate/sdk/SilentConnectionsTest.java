@@ -100,6 +100,21 @@ class SilentConnectionsTest {
         assertThat(client.counters().retries()).isZero();
     }
 
+    @Test
+    void aPongThatMayHaveLainInTheSocketReleasesNoWrite() {
+        connect();
+        time.advance(IDLE);
+        node.withholdPongs();
+        var write = bucket.putAsync("a", "1");
+        awaitHeld(1);
+
+        time.suspend(Duration.ofSeconds(10));
+        node.resumePongs();
+
+        write.join();
+        assertThat(node.pings).hasValue(3);
+    }
+
     @ParameterizedTest
     @CsvSource({"SIBLINGS, true, 1000", "SIBLINGS, false, 5000", "LATEST, true, 5000"})
     void otherWritesLeaveAtOnce(String type, boolean offersPings, long idleMillis) {

@@ -27,6 +27,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** A node answers each operation by its deadline. This much is added for a slow node or network. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long LATEST_PONG_MILLIS = 3_000;
+
     /** Tells the node that this client follows its share, and need not be sent away by refusals. */
     private static final Metadata.Key<String> ROUTING =
             Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
@@ -49,6 +51,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private long messageDueNanos;
 
     private long lastMessageNanos;
+    private long pingedAtWallMillis;
+    private boolean doubtedPong;
     private final NodeTime time = new NodeTime();
     private boolean finished;
     private long lastDeadlineNanos;
@@ -60,7 +64,18 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         this.token = token;
         lastMessageNanos = connection.nanos();
         lastDeadlineNanos = lastMessageNanos;
-        lag = connection.newStreamLag(() -> call.sendMessage(PipelineRequest.getDefaultInstance()));
+        lag = connection.newStreamLag(this::ping);
+    }
+
+    private void ping() {
+        pingedAtWallMillis = connection.wallMillis();
+        call.sendMessage(PipelineRequest.getDefaultInstance());
+    }
+
+    /** A very late pong may have lain in the socket while the program was frozen. If the next one is as late, the node is merely slow. */
+    private boolean trustsPong() {
+        doubtedPong = !doubtedPong && connection.wallMillis() - pingedAtWallMillis > LATEST_PONG_MILLIS;
+        return !doubtedPong;
     }
 
     void start() {
@@ -181,7 +196,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         lastMessageNanos = connection.nanos();
         sentSinceLastMessage = false;
         lag.heard(lastMessageNanos);
-        if (message.getOutcomesCount() > 0 || message.getPong() || message.hasGreeting()) {
+        if ((message.getPong() && trustsPong()) || message.getOutcomesCount() > 0 || message.hasGreeting()) {
             lag.answered(lastMessageNanos, connection.wallMillis());
         }
         time.told(message.getTimeMillis(), message.getLeadMillis(), lastMessageNanos);
