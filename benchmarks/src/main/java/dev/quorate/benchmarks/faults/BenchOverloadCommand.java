@@ -147,14 +147,16 @@ public final class BenchOverloadCommand extends StressCommand {
             OverloadTrial trial = new OverloadTrial(cluster.processes(), target, keys, mostInFlight);
             double usual = greedy > 0 ? maximum * MODEST_SHARE : maximum / 2;
             trial.offer(OverloadTrial.Phase.BEFORE, usual, quiet);
+            long retriesBefore = target.retries();
             @Nullable Neighbour neighbour = null;
             if (greedy > 0) {
                 neighbour = offerBesideGreedyClient(cluster, trial, usual);
             } else {
                 trial.offer(OverloadTrial.Phase.OVERLOAD, maximum * factor, duration);
             }
+            long retries = target.retries() - retriesBefore;
             trial.offer(OverloadTrial.Phase.AFTER, usual, quiet);
-            return tell(maximum, trial.outcome(), neighbour);
+            return tell(maximum, trial.outcome(), retries, neighbour);
         }
     }
 
@@ -189,7 +191,7 @@ public final class BenchOverloadCommand extends StressCommand {
                 ReadOptions.getDefaultInstance());
     }
 
-    private ExitCode tell(double maximum, OverloadTrial.Outcome outcome, @Nullable Neighbour neighbour)
+    private ExitCode tell(double maximum, OverloadTrial.Outcome outcome, long retries, @Nullable Neighbour neighbour)
             throws IOException, InterruptedException {
         if (timeline != null) {
             List<String> lines = new ArrayList<>();
@@ -205,6 +207,7 @@ public final class BenchOverloadCommand extends StressCommand {
         json.addProperty("transport", transport.name());
         json.addProperty("connections", connections);
         json.addProperty("apart", apart);
+        json.addProperty("retries", retries);
         json.addProperty("keyCount", keys);
         json.addProperty("valueSize", valueSize);
 
@@ -227,8 +230,10 @@ public final class BenchOverloadCommand extends StressCommand {
         String recovery = recoveredSeconds < 0
                 ? "p99 and failures were not back to normal in the time given\n"
                 : format("p99 and failures back to normal %.0f s after the overload%n", recoveredSeconds);
+        String retryLine =
+                format("%,d retries for %,d operations of the overload%n", retries, outcome.begunInOverload());
         if (neighbour == null) {
-            return report(json, table + recovery);
+            return report(json, table + retryLine + recovery);
         }
         JsonObject ofGreedy = new JsonObject();
         ofGreedy.addProperty("inFlight", greedy);
@@ -238,6 +243,6 @@ public final class BenchOverloadCommand extends StressCommand {
         String greedyLine = format(
                 "the greedy client stored %,.0f puts/s; failed: %s%n",
                 neighbour.putsPerSecond, neighbour.failures.isEmpty() ? "none" : neighbour.failures);
-        return report(json, table + greedyLine + recovery);
+        return report(json, table + retryLine + greedyLine + recovery);
     }
 }

@@ -107,6 +107,13 @@ final class OverloadTrial {
             return perSecond(phase, OverloadSecond::left);
         }
 
+        long begunInOverload() {
+            return seconds.stream()
+                    .filter(each -> each.phase() == Phase.OVERLOAD || each.phase() == Phase.DRAIN)
+                    .mapToLong(each -> each.answered() + each.failed())
+                    .sum();
+        }
+
         /** Weighted by time, since on a busy machine the intervals are not equal. */
         private double perSecond(Phase phase, ToLongFunction<OverloadSecond> count) {
             double passedSeconds =

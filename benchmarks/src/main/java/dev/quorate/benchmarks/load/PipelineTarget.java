@@ -121,6 +121,11 @@ public final class PipelineTarget implements Target {
     }
 
     @Override
+    public long retries() {
+        return client.counters().retries();
+    }
+
+    @Override
     public void close() {
         client.close();
     }

@@ -15,6 +15,11 @@ public interface Target extends AutoCloseable {
 
     void start(Operation operation, byte[] key, Completion completion);
 
+    /** The attempts that the client has made beyond the first of each operation, hedges included. */
+    default long retries() {
+        return 0;
+    }
+
     @Override
     void close();
 

@@ -23,6 +23,7 @@ class OverloadTrialTest {
 
         assertThat(outcome.goodput(OverloadTrial.Phase.OVERLOAD)).isEqualTo(150);
         assertThat(outcome.dropped(OverloadTrial.Phase.OVERLOAD)).isEqualTo(20);
+        assertThat(outcome.begunInOverload()).isEqualTo(305);
         assertThat(seconds.get(0).failed()).isEqualTo(5);
         assertThat(seconds.get(0).csv())
                 .startsWith("1.0,overload,100,")
