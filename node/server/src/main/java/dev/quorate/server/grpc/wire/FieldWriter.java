@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import dev.quorate.core.model.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * fields' numbers gives the bytes of the generated class. Zero, false and empty values are left out, except by the methods for optional fields.
  */
 public final class FieldWriter {
-    /** Lists the fields for a value. It is called several times, and must list the same each time. */
+    /** Lists the fields for a value. It is called to count and to write, and must list the same each time. */
     public interface Layout<T> {
         void write(FieldWriter out, T value);
     }
@@ -24,10 +25,17 @@ public final class FieldWriter {
         void write(FieldWriter out, T value, long number);
     }
 
+    private static final int[] NO_SIZES = {};
+
     /** Null while the bytes are only counted. */
-    private @Nullable CodedOutputStream target;
+    private final @Nullable CodedOutputStream target;
 
     private int counted;
+
+    /** A message within another begins with its size. Counting notes these sizes in the order in which writing needs them. */
+    private int[] nestedSizes = NO_SIZES;
+
+    private int nested;
 
     FieldWriter(@Nullable CodedOutputStream target) {
         this.target = target;
@@ -35,6 +43,20 @@ public final class FieldWriter {
 
     int countedBytes() {
         return counted;
+    }
+
+    int[] nestedSizes() {
+        return nestedSizes;
+    }
+
+    void writeFieldsOf(WireMessage message) {
+        int[] outerSizes = nestedSizes;
+        int outer = nested;
+        nestedSizes = message.nestedSizes();
+        nested = 0;
+        message.writeFields(this);
+        nestedSizes = outerSizes;
+        nested = outer;
     }
 
     /** Also for uint64, int32 and enums. */
@@ -135,48 +157,42 @@ public final class FieldWriter {
     }
 
     public void timestamp(int field, long epochMillis) {
-        CodedOutputStream writing = target;
-        int before = beginCounting();
-        timestampFields(epochMillis);
-        if (endCounting(field, before, writing)) {
-            timestampFields(epochMillis);
-        }
-    }
-
-    private void timestampFields(long epochMillis) {
+        int place = beginNested(field);
         int64(Timestamp.SECONDS_FIELD_NUMBER, Math.floorDiv(epochMillis, 1000L));
         int64(Timestamp.NANOS_FIELD_NUMBER, Math.floorMod(epochMillis, 1000L) * 1_000_000);
+        endNested(field, place);
     }
 
     public <T> void message(int field, T value, Layout<T> layout) {
-        CodedOutputStream writing = target;
-        int before = beginCounting();
+        int place = beginNested(field);
         layout.write(this, value);
-        if (endCounting(field, before, writing)) {
-            layout.write(this, value);
-        }
+        endNested(field, place);
     }
 
     public <T> void message(int field, T value, long number, NumberedLayout<T> layout) {
-        CodedOutputStream writing = target;
-        int before = beginCounting();
+        int place = beginNested(field);
         layout.write(this, value, number);
-        if (endCounting(field, before, writing)) {
-            layout.write(this, value, number);
+        endNested(field, place);
+    }
+
+    /** Returns the place of the message's size. */
+    private int beginNested(int field) {
+        if (target != null) {
+            delimited(field, nestedSizes[nested]);
+        } else {
+            if (nested == nestedSizes.length) {
+                nestedSizes = Arrays.copyOf(nestedSizes, Math.max(4, 2 * nested));
+            }
+            nestedSizes[nested] = -counted;
         }
+        return nested++;
     }
 
-    /** A message within another begins with its size, so its fields are counted first. */
-    private int beginCounting() {
-        target = null;
-        return counted;
-    }
-
-    /** Returns whether the fields must be listed again, to be written. */
-    private boolean endCounting(int field, int before, @Nullable CodedOutputStream writing) {
-        target = writing;
-        delimited(field, counted - before);
-        return writing != null;
+    private void endNested(int field, int place) {
+        if (target == null) {
+            nestedSizes[place] += counted;
+            delimited(field, nestedSizes[place]);
+        }
     }
 
     public void message(int field, WireMessage message) {
@@ -184,7 +200,7 @@ public final class FieldWriter {
         if (target == null) {
             counted += message.size();
         } else {
-            message.writeFields(this);
+            writeFieldsOf(message);
         }
     }
 

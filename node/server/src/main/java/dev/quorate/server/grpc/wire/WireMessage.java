@@ -4,12 +4,14 @@ import com.google.protobuf.CodedOutputStream;
 import dev.quorate.core.model.Check;
 import java.io.IOException;
 import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** A message that lists its own fields. It refers to its keys and values, and copies them only when it is written. It must not change once it has a size. */
 public abstract class WireMessage {
     private static final int NOT_COUNTED = -1;
 
     private int size;
+    private int @Nullable [] nestedSizes;
 
     protected WireMessage() {
         this(NOT_COUNTED);
@@ -34,23 +36,33 @@ public abstract class WireMessage {
     /** In bytes. */
     public final int size() {
         if (size == NOT_COUNTED) {
-            FieldWriter counter = new FieldWriter(null);
-            writeFields(counter);
-            size = counter.countedBytes();
+            count();
         }
         return size;
+    }
+
+    final int[] nestedSizes() {
+        return nestedSizes == null ? count() : nestedSizes;
+    }
+
+    private int[] count() {
+        FieldWriter counter = new FieldWriter(null);
+        writeFields(counter);
+        size = size == NOT_COUNTED ? counter.countedBytes() : size;
+        nestedSizes = counter.nestedSizes();
+        return nestedSizes;
     }
 
     /** Fills the first {@link #size} bytes. */
     public final void writeTo(byte[] buffer) {
         CodedOutputStream target = CodedOutputStream.newInstance(buffer, 0, size());
-        writeFields(new FieldWriter(target));
+        new FieldWriter(target).writeFieldsOf(this);
         Check.state(target.spaceLeft() == 0, "a message has changed since it was counted");
     }
 
     final void writeTo(OutputStream stream) throws IOException {
         CodedOutputStream target = CodedOutputStream.newInstance(stream);
-        writeFields(new FieldWriter(target));
+        new FieldWriter(target).writeFieldsOf(this);
         target.flush();
     }
 
