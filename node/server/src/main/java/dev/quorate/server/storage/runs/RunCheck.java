@@ -25,7 +25,7 @@ public final class RunCheck {
     public static @Nullable String damageOf(Path file, long fileBytes, long id, long entries, LongConsumer checked)
             throws IOException {
         try (MappedRun bytes = new MappedRun(file, fileBytes)) {
-            return damageOf(new RunTable(bytes, RunFile.BLOCKS), id, entries, checked);
+            return damageOf(new RunTable(bytes, RunFile.BLOCKS, RangeId.ROOT), id, entries, checked);
         } catch (IndexOutOfBoundsException damaged) {
             return "its first pages are damaged";
         } catch (InternalError unreadable) {

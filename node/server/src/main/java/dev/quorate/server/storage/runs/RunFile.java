@@ -33,9 +33,9 @@ public final class RunFile implements Run {
         this.file = file;
         this.info = info;
         this.bytes = new MappedRun(file, info.fileBytes());
-        this.blocks = new RunTable(bytes, BLOCKS);
-        this.bucketIndexes = new RunTable(bytes, BUCKETS);
-        this.filters = new RunFilters(file, new RunTable(bytes, FILTERS), info);
+        this.blocks = new RunTable(bytes, BLOCKS, info.range());
+        this.bucketIndexes = new RunTable(bytes, BUCKETS, info.range());
+        this.filters = new RunFilters(file, new RunTable(bytes, FILTERS, info.range()), info);
     }
 
     /** Throws {@link CorruptStorageException} if the file is missing or truncated (rules.md R1). */

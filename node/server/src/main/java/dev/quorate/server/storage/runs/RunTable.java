@@ -54,9 +54,17 @@ final class RunTable {
     private final MappedRun file;
     private final long pageBytes;
     private final long root;
+    private final long lowestHigh;
+    private final long highestHigh;
 
-    /** Never fails: the table is empty if the pages that lead to it are damaged. */
-    RunTable(MappedRun file, String name) {
+    /**
+     * Never fails: the table is empty if the pages that lead to it are damaged.
+     *
+     * @param range of the run's hashes. It only shortens searches
+     */
+    RunTable(MappedRun file, String name, RangeId range) {
+        this.lowestHigh = range.first().high();
+        this.highestHigh = range.last().high();
         this.file = file;
         this.pageBytes = file.nativeInt(PAGE_BYTES_AT);
         this.root = findRoot(StandardCharsets.UTF_8.encode(name));
@@ -163,15 +171,21 @@ final class RunTable {
         long page = root;
         // The subtree after the present one, whose first key is the answer if the leaf has none.
         long following = NOWHERE;
+        long floor = lowestHigh;
+        long ceiling = highestHigh;
         for (int visited = 0; visited < MOST_PAGES; visited++) {
             int count = count(file, page);
+            // Hashes are spread evenly, so their value tells their place in the page. Halves have no sign.
+            int guess = (int) (count * (double) ((high - floor) >>> 1) / ((ceiling - floor) >>> 1));
             if (isBranch(page)) {
                 // The first node of a branch has no key.
-                int index = firstNotBelow(page, 1, count, high, low);
+                int index = firstNotBelow(page, 1, count, guess, high, low);
+                floor = index > 1 ? highAt(page, index - 1) : floor;
+                ceiling = index < count ? highAt(page, index) : ceiling;
                 following = index < count ? child(page, index) : following;
                 page = child(page, index - 1);
             } else {
-                int index = firstNotBelow(page, 0, count, high, low);
+                int index = firstNotBelow(page, 0, count, guess, high, low);
                 if (index < count) {
                     return node(file, page, index);
                 }
@@ -182,19 +196,26 @@ final class RunTable {
         throw new IndexOutOfBoundsException("the pages form a cycle");
     }
 
-    private int firstNotBelow(long page, int first, int end, long high, long low) {
+    /** An exponential search from the guess, since each distant key costs a cache miss. Any guess gives the right result. */
+    private int firstNotBelow(long page, int first, int end, int guess, long high, long low) {
         int from = first;
         int to = end;
-        while (from < to) {
-            int middle = (from + to) >>> 1;
-            long key = node(file, page, middle) + KEY_AT;
+        int probe = Math.max(from, Math.min(guess, to - 1));
+        for (long step = 1; from < to; step *= 2) {
+            long key = node(file, page, probe) + KEY_AT;
             if (RunCursor.compare(file.bigEndianLong(key), file.bigEndianLong(key + Long.BYTES), high, low) < 0) {
-                from = middle + 1;
+                from = probe + 1;
+                probe = (int) Math.min(probe + step, (from + to) >>> 1);
             } else {
-                to = middle;
+                to = probe;
+                probe = (int) Math.max(probe - step, (from + to) >>> 1);
             }
         }
         return from;
+    }
+
+    private long highAt(long page, int index) {
+        return file.bigEndianLong(node(file, page, index) + KEY_AT);
     }
 
     private long child(long page, int index) {

@@ -64,6 +64,24 @@ class RunFileLawTest {
         });
     }
 
+    /** The keys of a partition share their first bits, so a search guesses their place badly. */
+    @Test
+    void keysAreFoundHoweverUnevenTheirHashesAreLaw() {
+        forEachSeed(5, seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            long crowded = random.nextLong();
+            NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
+            for (int i = 0; i < 1000; i++) {
+                long high = crowded + (random.nextLong() >> Math.min(63, random.nextInt(100)));
+                entries.put(new KeyHash(high, random.nextLong()).toBytes(), TestRuns.anyRecord(random, 1900));
+            }
+            Run run = write(entries, false);
+
+            entries.forEach((key, record) -> assertThat(get(run, key)).isEqualTo(record));
+            run.close();
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void severalFiltersKnowAllKeysAndExcludeMostOthers(boolean oldest) {
