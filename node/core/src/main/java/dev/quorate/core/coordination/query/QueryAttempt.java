@@ -17,7 +17,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -111,19 +110,15 @@ final class QueryAttempt {
     }
 
     private void take(QueryStep.Covered step) throws ClientGate.RefusedException {
-        PageMerge<Bytes> merge = step.merge();
-        for (Map.Entry<Bytes, KeyedObject> each : merge.records().entrySet()) {
-            KeyedObject record = each.getValue();
+        for (PageMerge.Merged<Bytes> each : step.merge().records()) {
+            KeyedObject record = each.record();
             if (page.room() == 0
-                    || !page.add(
-                            local.keyspace().hashIn(rest.groupHash(), record.key()),
-                            record,
-                            merge.isPartial(each.getKey()))) {
+                    || !page.add(local.keyspace().hashIn(rest.groupHash(), record.key()), record, each.partial())) {
                 // The next page reads the rest of this step again.
                 endEarly(page.room() == 0 ? metrics.endedByLimit() : metrics.endedByBytes());
                 return;
             }
-            passed = each.getKey();
+            passed = each.place();
         }
         if (step.coveredTo().isEmpty()) {
             answer(Bytes.EMPTY);

@@ -232,9 +232,11 @@ final class QueryStep {
         PageMerge<Bytes> merge = new PageMerge<>(local.versions(), order, confirmation());
         for (OwnerPage each : pages) {
             int position = owners.indexOf(each.owner);
+            boolean whole = border.isEmpty() || border.equals(each.page.coveredTo());
+            merge.beginPage();
             for (KeyedObject record : each.page.records()) {
                 Bytes key = record.key().bytes();
-                if (border.isEmpty() || order.compare(key, border) <= 0) {
+                if (whole || order.compare(key, border) <= 0) {
                     merge.add(position, key, record);
                 }
             }

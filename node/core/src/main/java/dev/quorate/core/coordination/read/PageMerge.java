@@ -9,13 +9,8 @@ import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class PageMerge<P> {
     /** The merge ends with the last of them, and the caller asks for the rest again. */
     public static final int MAX_READS = 64;
+
+    /** @param partial whether the record is only the part of its key's values that the answer of a get could carry */
+    public record Merged<P>(P place, KeyedObject record, boolean partial) {}
 
     /** Reads one key like a get. */
     public interface KeyReader {
@@ -68,27 +66,45 @@ public final class PageMerge<P> {
 
     private final VersionRules versions;
     private final Confirmation confirmation;
-    private final NavigableMap<P, KeyedObject> records;
-    // Only used for look-ups: its order is never visible.
-    private final Set<P> partial = new HashSet<>();
+    private final Comparator<P> order;
+    // Ascending by that order. While the merge is settled, null stands for a key that has turned out absent.
+    private final List<@Nullable Merged<P>> records = new ArrayList<>();
+
+    /** The records before this index precede the rest of the page that is being added. */
+    private int passed;
+
     private int outstanding;
     private @Nullable Failure failure;
 
     public PageMerge(VersionRules versions, Comparator<P> order, Confirmation confirmation) {
         this.versions = versions;
         this.confirmation = confirmation;
-        this.records = new TreeMap<>(order);
+        this.order = order;
     }
 
-    /** @param position of the owner in the row */
+    /** Call before the records of each owner. */
+    public void beginPage() {
+        passed = 0;
+    }
+
+    /**
+     * Takes the records of a page in their order. Where the owners agree, each costs one comparison.
+     *
+     * @param position of the owner in the row
+     */
     public void add(int position, P place, KeyedObject record) {
-        records.merge(place, record, this::merged);
+        int comparison = 1;
+        while (passed < records.size() && (comparison = order.compare(place, at(passed).place)) > 0) {
+            passed++;
+        }
+        if (comparison == 0) {
+            VersionedObject held = at(passed).record.object();
+            show(passed, versions.merge(held, record.object()), false);
+        } else {
+            records.add(passed, new Merged<>(place, record, false));
+        }
+        passed++;
         confirmation.heldAt(position, record);
-    }
-
-    private KeyedObject merged(KeyedObject one, KeyedObject other) {
-        VersionedObject both = versions.merge(one.object(), other.object());
-        return both == one.object() ? one : new KeyedObject(one.key(), both);
     }
 
     /**
@@ -97,18 +113,17 @@ public final class PageMerge<P> {
      * @param done receives the position up to which the records are complete: {@code coveredTo}, or an earlier one if too many keys need a get
      */
     public void settle(P coveredTo, KeyReader reader, Consumer<Result<P>> done) {
-        List<Map.Entry<P, Key>> unconfirmed = confirmation.isNeeded() ? showConfirmed() : List.of();
+        List<Integer> unconfirmed = confirmation.isNeeded() ? showConfirmed() : List.of();
         if (unconfirmed.isEmpty()) {
             done.accept(Result.of(coveredTo));
             return;
         }
-        boolean cut = unconfirmed.size() == MAX_READS
-                && dropsBehind(unconfirmed.get(MAX_READS - 1).getKey());
-        P settledTo = cut ? records.lastKey() : coveredTo;
+        boolean cut = unconfirmed.size() == MAX_READS && dropsBehind(unconfirmed.get(MAX_READS - 1));
+        P settledTo = cut ? at(records.size() - 1).place : coveredTo;
         outstanding = unconfirmed.size();
-        for (Map.Entry<P, Key> each : unconfirmed) {
-            reader.read(each.getValue(), result -> {
-                take(each.getKey(), each.getValue(), result);
+        for (int index : unconfirmed) {
+            reader.read(at(index).record.key(), result -> {
+                take(index, result);
                 if (--outstanding == 0) {
                     done.accept(failure == null ? Result.of(settledTo) : Result.failed(failure));
                 }
@@ -116,57 +131,56 @@ public final class PageMerge<P> {
         }
     }
 
-    /** Returns the keys that have to be read, and stops at the last one that may be. */
-    private List<Map.Entry<P, Key>> showConfirmed() {
-        List<Map.Entry<P, Key>> unconfirmed = new ArrayList<>();
-        for (Map.Entry<P, KeyedObject> each : new TreeMap<>(records).entrySet()) {
-            KeyedObject record = each.getValue();
+    /** Returns the indexes of the keys that have to be read, and stops at the last one that may be. */
+    private List<Integer> showConfirmed() {
+        List<Integer> unconfirmed = new ArrayList<>();
+        for (int index = 0; index < records.size() && unconfirmed.size() < MAX_READS; index++) {
+            KeyedObject record = at(index).record;
             if (confirmation.confirms(record)) {
-                show(each.getKey(), record.key(), confirmation.shown(record));
+                show(index, confirmation.shown(record), false);
             } else {
-                unconfirmed.add(Map.entry(each.getKey(), record.key()));
-                if (unconfirmed.size() == MAX_READS) {
-                    break;
-                }
+                unconfirmed.add(index);
             }
         }
         return unconfirmed;
     }
 
-    /** Returns false if no record lies behind that position. */
-    private boolean dropsBehind(P last) {
-        SortedMap<P, KeyedObject> rest = records.tailMap(last, false);
-        boolean any = !rest.isEmpty();
-        rest.clear();
+    /** Returns false if no record lies behind that index. */
+    private boolean dropsBehind(int last) {
+        boolean any = last + 1 < records.size();
+        records.subList(last + 1, records.size()).clear();
         return any;
     }
 
-    private void take(P place, Key key, Result<GetAnswer> result) {
+    private void take(int index, Result<GetAnswer> result) {
         if (result instanceof Result.Answered<GetAnswer> read) {
-            show(place, key, read.answer().object());
-            if (read.answer().partial()) {
-                partial.add(place);
-            }
+            show(index, read.answer().object(), read.answer().partial());
         } else if (result instanceof Result.Failed<GetAnswer> failed) {
             failure = failed.failure();
         }
     }
 
-    private void show(P place, Key key, @Nullable VersionedObject shown) {
+    private void show(int index, @Nullable VersionedObject shown, boolean partial) {
+        Merged<P> held = at(index);
         if (shown == null) {
-            records.remove(place);
-        } else {
-            records.put(place, new KeyedObject(key, shown));
+            records.set(index, null);
+        } else if (shown != held.record.object() || partial) {
+            records.set(index, new Merged<>(held.place, new KeyedObject(held.record.key(), shown), partial));
         }
     }
 
-    /** In the order of the pages, ended ones included. */
-    public SortedMap<P, KeyedObject> records() {
-        return records;
+    private Merged<P> at(int index) {
+        return Objects.requireNonNull(records.get(index));
     }
 
-    /** Whether the record is only the part of its key's values that the answer of a get could carry. */
-    public boolean isPartial(P place) {
-        return !partial.isEmpty() && partial.contains(place);
+    /** In the order of the pages, ended ones included. */
+    public List<Merged<P>> records() {
+        List<Merged<P>> present = new ArrayList<>(records.size());
+        for (Merged<P> each : records) {
+            if (each != null) {
+                present.add(each);
+            }
+        }
+        return present;
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.core.coordination.scan;
 
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
+import dev.quorate.core.coordination.read.PageMerge;
 import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.PageEntries;
 import dev.quorate.core.coordination.request.PageRetries;
@@ -16,7 +17,6 @@ import dev.quorate.core.operation.ClientScan.ScanAnswer;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -275,9 +274,9 @@ public final class ScanCoordinator {
 
         private void take(SlotPage slot) {
             try {
-                for (Map.Entry<KeyHash, KeyedObject> record : slot.records().entrySet()) {
-                    if (!page.add(record.getKey(), record.getValue(), false)) {
-                        answer(tokens.seal(identity, record.getKey()));
+                for (PageMerge.Merged<KeyHash> each : slot.records()) {
+                    if (!page.add(each.place(), each.record(), false)) {
+                        answer(tokens.seal(identity, each.place()));
                         return;
                     }
                 }

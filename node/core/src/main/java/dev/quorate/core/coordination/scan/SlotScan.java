@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotScan {
     /** The records up to {@code coveredTo}, by hash. */
-    record SlotPage(SortedMap<KeyHash, KeyedObject> records, KeyHash coveredTo, long bytes) {}
+    record SlotPage(List<PageMerge.Merged<KeyHash>> records, KeyHash coveredTo, long bytes) {}
 
     /** So many of the first {@code n} owners of a row have to answer. */
     record ScanQuorum(int n, int r) {}
@@ -168,6 +167,7 @@ final class SlotScan {
         long bytes = 0;
         for (Map.Entry<NodeId, PeerReply.PageScanned> page : pages.entrySet()) {
             int position = row.indexOf(page.getKey());
+            merge.beginPage();
             for (KeyedObject record : page.getValue().records()) {
                 if (!local.keyspace().knowsBucketOf(record.key())) {
                     // A scan of all buckets gives those that its coordinator knows. Other keys have no hash here

@@ -40,7 +40,7 @@ final class OrderScan {
         require(next == null || !isBeforeRange(next.key()));
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
-        while (next != null && range.contains(next.key())) {
+        while (next != null && !isBehindRange(next.key())) {
             if (entries.size() >= budget.maxEntries() || bytes >= budget.maxBytes()) {
                 return new LmdbReader.Found(
                         entries, entries.get(entries.size() - 1).key(), 0);
@@ -65,8 +65,16 @@ final class OrderScan {
 
     /** In the direction of the scan. */
     private boolean isBeforeRange(Bytes key) {
+        return descending ? isAboveRange(key) : key.compareTo(range.from()) < 0;
+    }
+
+    private boolean isBehindRange(Bytes key) {
+        return descending ? key.compareTo(range.from()) < 0 : isAboveRange(key);
+    }
+
+    private boolean isAboveRange(Bytes key) {
         Bytes end = range.endExclusive();
-        return descending ? end != null && key.compareTo(end) >= 0 : key.compareTo(range.from()) < 0;
+        return end != null && key.compareTo(end) >= 0;
     }
 
     private boolean step() {
