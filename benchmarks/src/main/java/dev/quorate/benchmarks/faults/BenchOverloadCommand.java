@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
             "",
             "Starts three nodes and finds their maximum throughput. Then it offers a multiple of that at"
                     + " a fixed rate; before and afterwards, half of the maximum. The load generator is this"
-                    + " process. Above --most-in-flight, it drops operations instead of starting them, and reports"
+                    + " process. Above --max-in-flight, it drops operations instead of starting them, and reports"
                     + " their number.",
             "",
             "With --greedy, it measures a modest client instead, which offers a twentieth of the maximum all the time."
@@ -86,7 +86,7 @@ public final class BenchOverloadCommand extends StressCommand {
     private Duration quiet;
 
     @Option(
-            names = "--most-in-flight",
+            names = {"--max-in-flight", "--most-in-flight"},
             paramLabel = "NUMBER",
             defaultValue = "20000",
             description = "Operations in flight above which the generator drops new ones. Default: ${DEFAULT-VALUE}.")
@@ -126,7 +126,7 @@ public final class BenchOverloadCommand extends StressCommand {
                 "--greedy must be 0 to " + PipelineTarget.mostInFlight());
         require(
                 mostInFlight >= 1 && mostInFlight <= PipelineTarget.mostInFlight(),
-                "--most-in-flight must be 1 to " + PipelineTarget.mostInFlight());
+                "--max-in-flight must be 1 to " + PipelineTarget.mostInFlight());
         require(
                 connections == 1 || transport == TransportKind.unary && connections >= 1 && connections <= 100,
                 "--connections must be 1 to 100, and needs --transport unary");
