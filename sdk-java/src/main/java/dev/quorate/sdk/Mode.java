@@ -2,7 +2,7 @@ package dev.quorate.sdk;
 
 /** Which nodes count towards R or W. */
 public enum Mode {
-    /** The bucket's own: sloppy writes and strict reads unless configured otherwise. */
+    /** The bucket's own. By default reads are strict, and writes are sloppy except in latest and linearizable buckets. */
     DEFAULT,
     /** Only owners of the key. If R + W &gt; N, strict reads see all earlier strict writes. */
     STRICT,
