@@ -559,6 +559,7 @@ public final class NodeConnection {
                 && from == stream
                 && successor != null
                 && successor.token == from.token
+                && !from.lag.isQuiet(nowNanos, wallMillis())
                 && !watcher.isGateway(this)) {
             successor.cancel("the present connection answers again");
         }

@@ -197,6 +197,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         sentSinceLastMessage = false;
         lag.heard(lastMessageNanos);
         if ((message.getPong() && trustsPong()) || message.getOutcomesCount() > 0 || message.hasGreeting()) {
+            doubtedPong = false;
             lag.answered(lastMessageNanos, connection.wallMillis());
         }
         time.told(message.getTimeMillis(), message.getLeadMillis(), lastMessageNanos);
