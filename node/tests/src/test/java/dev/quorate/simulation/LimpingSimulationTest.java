@@ -58,6 +58,7 @@ class LimpingSimulationTest {
             1456, the last slow sync must not count once quick ones have followed
             1303, a hedge that meets a second sick node moves on
             7801351, a pong must not invite a write that its node refuses while the budget is empty
+            7821356, a node with slow links passes no write on to an owner that has frozen meanwhile
             """)
     void aSeedWithARareSituationPasses(long seed, String situation) {
         assertThat(Simulation.run(LimpingPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())

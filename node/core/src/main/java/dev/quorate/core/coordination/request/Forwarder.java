@@ -276,12 +276,23 @@ public final class Forwarder {
             List<NodeId> ordered = ownTurn == null && write != null && write.attempt() > 1
                     ? detours.forRetry(write, candidates)
                     : ranking.rank(candidates, key);
+            NodeId silent = null;
             for (NodeId owner : ordered) {
-                if (!tried.contains(owner)) {
+                if (tried.contains(owner)) {
+                    continue;
+                }
+                if (tried.isEmpty() || stillAnswers(owner)) {
                     return owner;
                 }
+                silent = silent == null ? owner : silent;
             }
-            return null;
+            return silent;
+        }
+
+        /** A candidate may have frozen during the earlier attempts. If this node's links are slow, it is hardly later than the others. */
+        private boolean stillAnswers(NodeId owner) {
+            return owner.equals(node.self())
+                    || node.peers().reachable(owner) && !node.peers().isQuiet(owner);
         }
 
         private Failure noOwner() {
