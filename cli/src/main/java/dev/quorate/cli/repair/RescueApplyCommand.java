@@ -3,14 +3,12 @@ package dev.quorate.cli.repair;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Stubs;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.Confirmation;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.ApplyRescuedWritesRequest;
 import dev.quorate.proto.admin.v1.ApplyRescuedWritesResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.RescueSelection;
+import dev.quorate.proto.admin.v1.RescueServiceGrpc.RescueServiceBlockingStub;
 import dev.quorate.proto.admin.v1.StartRepairRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,7 +26,7 @@ import picocli.CommandLine.Option;
             "  kvctl rescue apply --yes",
             "  kvctl rescue apply orders order:17"
         })
-final class RescueApplyCommand extends RescueCommand {
+final class RescueApplyCommand extends RescueCommand<ApplyRescuedWritesResponse> {
     @Option(names = "--yes", description = "Confirm that deleted values may come back.")
     private boolean yes;
 
@@ -37,27 +35,21 @@ final class RescueApplyCommand extends RescueCommand {
     private long failed;
 
     @Override
-    protected ExitCode run() {
-        if (!yes) {
-            Confirmation.require(
-                    terminal(),
-                    "Rescued values come back even if their keys were deleted meanwhile.",
-                    CommandFailure.usage(
-                            "applying a rescued write may undo a later delete of its key; nothing was changed",
-                            "check them with 'kvctl rescue ls', and add --yes"));
-        }
-        try (AdminConnection admin = AdminConnection.of(options())) {
-            allPages(admin);
-            if (admin.call(Stubs::listLinks).getLinksCount() > 0) {
-                // Merges mark no key for a link, so only a comparison finds them. Without this, the next regular one
-                // does.
-                admin.askAll(
-                        stubs -> stubs.repair().startRepair(StartRepairRequest.getDefaultInstance()),
-                        (node, begun) -> {});
-            }
-        }
+    void confirm() {
+        askUnless(
+                yes,
+                "Rescued values come back even if their keys were deleted meanwhile.",
+                "applying a rescued write may undo a later delete of its key");
+    }
+
+    @Override
+    void finish(AdminConnection admin) {
         report();
-        return exitCode();
+        if (admin.call(Stubs::listLinks).getLinksCount() > 0) {
+            // Merges mark no key for a link, so the writes would wait for the next regular comparison.
+            admin.askAll(
+                    stubs -> stubs.repair().startRepair(StartRepairRequest.getDefaultInstance()), (node, begun) -> {});
+        }
     }
 
     private void report() {
@@ -80,11 +72,13 @@ final class RescueApplyCommand extends RescueCommand {
     }
 
     @Override
-    PageEnd page(AdminConnection admin, Member node, RescueSelection selection) {
-        ApplyRescuedWritesRequest request =
-                ApplyRescuedWritesRequest.newBuilder().setSelection(selection).build();
-        ApplyRescuedWritesResponse page =
-                admin.callAt(node.getAdminAddress(), stubs -> stubs.rescue().applyRescuedWrites(request));
+    ApplyRescuedWritesResponse call(RescueServiceBlockingStub service, RescueSelection selection) {
+        return service.applyRescuedWrites(
+                ApplyRescuedWritesRequest.newBuilder().setSelection(selection).build());
+    }
+
+    @Override
+    PageEnd take(Member node, ApplyRescuedWritesResponse page) {
         applied += page.getApplied();
         counters += page.getCounters();
         failed += page.getFailed();

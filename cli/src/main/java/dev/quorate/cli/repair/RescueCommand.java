@@ -6,15 +6,17 @@ import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.RescueSelection;
+import dev.quorate.proto.admin.v1.RescueServiceGrpc.RescueServiceBlockingStub;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
 /** Goes through the selected rescued writes of all nodes, page by page. */
-abstract class RescueCommand extends KvctlCommand {
+abstract class RescueCommand<P> extends KvctlCommand {
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -34,10 +36,39 @@ abstract class RescueCommand extends KvctlCommand {
     /** @param problem empty unless the node cannot use the file of that page */
     record PageEnd(String nextToken, String problem) {}
 
-    abstract PageEnd page(AdminConnection admin, Member node, RescueSelection selection);
+    /** Makes the command's call for one page. */
+    abstract P call(RescueServiceBlockingStub service, RescueSelection selection);
+
+    abstract PageEnd take(Member node, P page);
+
+    /** Runs after the last page. */
+    abstract void finish(AdminConnection admin);
+
+    /** Throws unless the operator accepts what the command risks. */
+    void confirm() {}
+
+    @Override
+    protected final ExitCode run() {
+        confirm();
+        try (AdminConnection admin = AdminConnection.of(options())) {
+            allPages(admin);
+            finish(admin);
+        }
+        return incomplete ? ExitCode.UNAVAILABLE : ExitCode.OK;
+    }
+
+    final void askUnless(boolean yes, String warning, String risk) {
+        if (!yes) {
+            Confirmation.require(
+                    terminal(),
+                    warning,
+                    CommandFailure.usage(
+                            risk + "; nothing was changed", "check them with 'kvctl rescue ls', and add --yes"));
+        }
+    }
 
     /** A node that fails does not keep the others from their turn. */
-    final void allPages(AdminConnection admin) {
+    private void allPages(AdminConnection admin) {
         // An unset variable in a script must not select everything.
         CommandFailure.require(
                 !"".equals(bucket) && !"".equals(key), "BUCKET and KEY must not be empty; nothing was done");
@@ -61,8 +92,8 @@ abstract class RescueCommand extends KvctlCommand {
     private void pagesOf(AdminConnection admin, Member node, RescueSelection selection) {
         String token = "";
         do {
-            PageEnd end =
-                    page(admin, node, selection.toBuilder().setPageToken(token).build());
+            RescueSelection next = selection.toBuilder().setPageToken(token).build();
+            PageEnd end = take(node, admin.callAt(node.getAdminAddress(), stubs -> call(stubs.rescue(), next)));
             if (!end.problem.isEmpty()) {
                 fallsShort(node.getId() + ": " + end.problem);
             }
@@ -73,9 +104,5 @@ abstract class RescueCommand extends KvctlCommand {
     final void fallsShort(String why) {
         incomplete = true;
         say("warning: " + why);
-    }
-
-    final ExitCode exitCode() {
-        return incomplete ? ExitCode.UNAVAILABLE : ExitCode.OK;
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.cli.repair;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Timestamp;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.ValueText;
@@ -11,6 +10,7 @@ import dev.quorate.proto.admin.v1.ListRescuedWritesRequest;
 import dev.quorate.proto.admin.v1.ListRescuedWritesResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.RescueSelection;
+import dev.quorate.proto.admin.v1.RescueServiceGrpc.RescueServiceBlockingStub;
 import dev.quorate.proto.admin.v1.RescuedKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,30 +25,28 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Each line has the node, the bucket, its type, the key, the time of the write and the values, separated by tabs. A line without a value is a delete, or a removal from a set."
-                    + " A counter has the number that the replaced node saw. With -o json, each line is an object. Exits with 5 if a node does not answer.",
+                    + " A counter has the sum of the replaced node's own increments. With -o json, each line is an object. Exits with 5 if a node does not answer.",
             "",
             "Examples:",
             "  kvctl rescue ls",
             "  kvctl rescue ls orders -o json"
         })
-final class RescueLsCommand extends RescueCommand {
+final class RescueLsCommand extends RescueCommand<ListRescuedWritesResponse> {
     private long keys;
 
     @Override
-    protected ExitCode run() {
-        try (AdminConnection admin = AdminConnection.of(options())) {
-            allPages(admin);
-        }
+    void finish(AdminConnection admin) {
         say(Quantities.count(keys, "key") + " with rescued writes");
-        return exitCode();
     }
 
     @Override
-    PageEnd page(AdminConnection admin, Member node, RescueSelection selection) {
-        ListRescuedWritesRequest request =
-                ListRescuedWritesRequest.newBuilder().setSelection(selection).build();
-        ListRescuedWritesResponse page =
-                admin.callAt(node.getAdminAddress(), stubs -> stubs.rescue().listRescuedWrites(request));
+    ListRescuedWritesResponse call(RescueServiceBlockingStub service, RescueSelection selection) {
+        return service.listRescuedWrites(
+                ListRescuedWritesRequest.newBuilder().setSelection(selection).build());
+    }
+
+    @Override
+    PageEnd take(Member node, ListRescuedWritesResponse page) {
         page.getKeysList()
                 .forEach(key -> printLine(options().json() ? json(node, key).toString() : line(node, key)));
         keys += page.getKeysCount();
