@@ -94,6 +94,7 @@ final class Controller {
     private List<Action> decide(Look look) {
         List<Action> actions = Step.after(look, memory, settings.timing());
         Map<String, String> kept = soleWrites.objectionsToReleases(look, actions);
+        metrics.keeps(kept.size());
         return kept.isEmpty() ? actions : Step.after(look, memory, settings.timing(), kept);
     }
 

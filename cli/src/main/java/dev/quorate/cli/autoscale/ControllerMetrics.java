@@ -17,11 +17,16 @@ final class ControllerMetrics {
     private final AtomicLong machines = new AtomicLong();
     private final AtomicLong lastLookSeconds = new AtomicLong();
     private final AtomicLong failedMachines = new AtomicLong();
+    private final AtomicLong keptMachines = new AtomicLong();
     private final AtomicLong errors = new AtomicLong();
 
     void looked(int listed, Instant now) {
         machines.set(listed);
         lastLookSeconds.set(now.getEpochSecond());
+    }
+
+    void keeps(int count) {
+        keptMachines.set(count);
     }
 
     void failed(int count) {
@@ -34,6 +39,11 @@ final class ControllerMetrics {
 
     String page() {
         return metric("machines", "gauge", "Machines that the provider listed last", machines)
+                + metric(
+                        "machines_kept",
+                        "gauge",
+                        "Machines of replaced nodes that may have the only copy of writes",
+                        keptMachines)
                 + metric(
                         "machines_failed_total",
                         "counter",

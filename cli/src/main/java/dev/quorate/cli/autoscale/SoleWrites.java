@@ -5,6 +5,7 @@ import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -70,12 +71,20 @@ final class SoleWrites {
         if (answers || leftWithoutAny || machine.ended() || release.failed()) {
             return Optional.empty();
         }
-        Instant end =
-                silentSince.computeIfAbsent(last.getId(), id -> look.now()).plus(timing.silenceBeforeRelease());
-        return look.now().isBefore(end)
-                ? Optional.of(last.getId()
-                        + " does not answer, and may have writes that no other node has. It is released at "
-                        + end.truncatedTo(ChronoUnit.SECONDS) + "; if its disk is lost, you can release it yourself")
+        return objectionToSilence(last, look.now());
+    }
+
+    /** A cut line looks like a dead machine, so only an operator can accept the loss of that disk. */
+    private Optional<String> objectionToSilence(Member silent, Instant now) {
+        String doubt = silent.getId()
+                + " does not answer, and may have writes that no other node has. If its disk is lost, release it yourself";
+        Duration limit = timing.silenceBeforeRelease();
+        if (limit == null) {
+            return Optional.of(doubt + ", or set --release-silent-after");
+        }
+        Instant end = silentSince.computeIfAbsent(silent.getId(), id -> now).plus(limit);
+        return now.isBefore(end)
+                ? Optional.of(doubt + "; otherwise it is released at " + end.truncatedTo(ChronoUnit.SECONDS))
                 : Optional.empty();
     }
 

@@ -1,10 +1,20 @@
 package dev.quorate.cli.autoscale;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
-/** The two times of the controller. All others follow from them. */
-record Timing(Duration interval, Duration patience) {
+/**
+ * The times of the controller. All others follow from them.
+ *
+ * @param silenceBeforeRelease how long the machine of a replaced node stays while it does not answer; null until an operator releases it
+ */
+record Timing(
+        Duration interval, Duration patience, @Nullable Duration silenceBeforeRelease) {
     static final int MOST_FAILURES = 3;
+
+    Timing(Duration interval, Duration patience) {
+        this(interval, patience, null);
+    }
 
     /** Heartbeats that a new node must have had before it gets slots; they come about once a second. */
     long beatsBeforeJoin() {
@@ -19,10 +29,5 @@ record Timing(Duration interval, Duration patience) {
     /** After {@link #MOST_FAILURES} within this time, no machine is ordered for as long. */
     Duration failureWindow() {
         return patience.multipliedBy(6);
-    }
-
-    /** How long the machine of a replaced node stays while it does not answer: a day by default, in which most cut lines are repaired. */
-    Duration silenceBeforeRelease() {
-        return patience.multipliedBy(144);
     }
 }

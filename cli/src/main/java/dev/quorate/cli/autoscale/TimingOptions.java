@@ -22,10 +22,18 @@ public final class TimingOptions {
                     "Time after which the autoscaler gives up a machine whose node does not join, or died while it joined. Default: 10m.")
     private @Nullable Duration patience;
 
+    @Option(
+            names = "--release-silent-after",
+            paramLabel = "DURATION",
+            description =
+                    "Time after which the autoscaler releases the machine of a replaced node that does not answer. Writes with W=1 that only its disk has are then lost. Default: never.")
+    private @Nullable Duration releaseSilentAfter;
+
     Timing timing() {
         return new Timing(
                 interval == null ? Duration.ofSeconds(10) : interval,
-                patience == null ? Duration.ofMinutes(10) : patience);
+                patience == null ? Duration.ofMinutes(10) : patience,
+                releaseSilentAfter);
     }
 
     /** Those that were given, for another process. */
@@ -36,6 +44,9 @@ public final class TimingOptions {
         }
         if (patience != null) {
             arguments.add("--patience=" + DurationConverter.text(patience));
+        }
+        if (releaseSilentAfter != null) {
+            arguments.add("--release-silent-after=" + DurationConverter.text(releaseSilentAfter));
         }
         return arguments;
     }

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two controllers in virtual time. Each may be killed before any call, or stall there while the other one goes on; machines fail, and new nodes die. */
 class ControllerLawTest {
-    private static final Controller.Settings SETTINGS =
-            new Controller.Settings(new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10)), null, true);
+    private static final Timing USUAL = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     @Test
     void noMachineWithDataIsReleasedAndTheClusterSettlesAtWhatIsWanted() {
@@ -74,7 +73,26 @@ class ControllerLawTest {
     }
 
     @Test
-    void aSilentMachineStaysForADayAndAnotherTakesItsPlaceMeanwhile() {
+    void byDefaultASilentMachineStaysUntilItAnswers() {
+        World world = new World(0);
+        world.faulty = false;
+        world.timing = USUAL;
+        ModelCluster.Node cutOff = world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_REMOVED);
+        cutOff.answersController = false;
+
+        world.runFor(Duration.ofMinutes(20));
+        world.skip(Duration.ofDays(365));
+        assertThat(world.machines).hasSize(4);
+        assertThat(world.log.toString()).contains("m3 stays: n4 does not answer", "--release-silent-after");
+        assertThat(world.copies[0].metrics().page()).contains("quorate_machines_kept 1");
+
+        cutOff.answersController = true;
+        world.runFor(Duration.ofMinutes(2));
+        assertThat(world.machines).hasSize(3);
+    }
+
+    @Test
+    void aSilentMachineStaysForTheGivenTimeAndAnotherTakesItsPlaceMeanwhile() {
         World world = new World(0);
         world.faulty = false;
         Machine silent = world.make();
@@ -130,6 +148,7 @@ class ControllerLawTest {
         private final Map<String, Instant> bootsAt = new TreeMap<>();
         private final Controller[] copies = new Controller[2];
         private final List<String> log = new ArrayList<>();
+        private Timing timing = new Timing(USUAL.interval(), USUAL.patience(), Duration.ofDays(1));
         private boolean faulty = true;
         private boolean stalled;
         private int running;
@@ -190,7 +209,7 @@ class ControllerLawTest {
                 copies[copy] = new Controller(
                         cluster,
                         this,
-                        SETTINGS,
+                        new Controller.Settings(timing, null, true),
                         () -> cluster.now,
                         event -> log.add(cluster.now + " " + event.text() + "\n"));
             }
