@@ -116,6 +116,27 @@ class GivingUpTest extends UnattendedCluster {
         assertThat(admit(3).toString()).contains("n2 shares slots with it and is still fetching");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aRestartTellsTheRefilledSlotsFromTheDamagedOnes(int loops) {
+        mostLoops = loops;
+        found(3);
+        cluster.kill(3);
+        SimProcess process = cluster.process(2);
+        process.loop().run(() -> {
+            RecoveringSlots slots = process.core().shard().replica().recovering();
+            slots.beginAnew(IntStream.of(0));
+            slots.begin(1);
+        });
+        pass(1);
+        restartWhileItRecovers(2);
+        restartWhileItRecovers(2);
+
+        RecoveringSlots restarted = cluster.process(2).core().shard().replica().recovering();
+        assertThat(restarted.contains(0)).isTrue();
+        assertThat(restarted.refilling()).as("refilled slots").containsExactly(1);
+    }
+
     @Test
     void aCallerWhoIsNoAdminAnyMoreVacatesNothing() {
         found(3);
@@ -253,6 +274,10 @@ class GivingUpTest extends UnattendedCluster {
     @Test
     @WithMistakes
     void eachMissingRuleIsCaught() {
+        assertCaught(
+                "Y9_A_RESTART_MAKES_DAMAGE_A_REFILL",
+                () -> aRestartTellsTheRefilledSlotsFromTheDamagedOnes(1),
+                "refilled slots");
         assertCaught("Y9_DAMAGE_COUNTS_AS_A_REFILL", this::aDamagedBlockHoldsUpNoAdmission, "the admission");
         assertCaught("Y5_ANY_WAITING_KEY_IS_WORTH_A_DISK", this::oneDeletedKeyIsWorthNoDisk, "vacant members");
         assertCaught(

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecoveringSlots {
     /**
-     * One bit for each slot. A zero byte at the end says that none of them is being refilled. Release 1.2.0 ignores that byte and drops it with its next
-     * change, whereas it would leave an entry with another key behind.
+     * One bit for each slot. A zero byte at the end says that only those in {@link ShardEntries#REFILLS} are being refilled, or none without that entry.
+     * Release 1.2.0 ignores that byte and drops it with its next change, so the entry that it leaves behind no longer counts.
      */
     private static final Bytes KEY = Bytes.utf8("recovering-slots");
     /**
@@ -235,11 +236,7 @@ public final class RecoveringSlots {
     public CompletionStage<DiskState> load() {
         return node.storage().get(Table.META, KEY).thenCompose(bytes -> {
             if (bytes != null) {
-                return node.storage().get(Table.META, CUT).thenApply(cut -> {
-                    resume(decode(bytes, cut, node.table().log2Slots()), marksRefill(bytes));
-                    oldCopy = cut != null && marksOldCopy(cut) && !recovering.isEmpty();
-                    return DiskState.KNOWN;
-                });
+                return node.storage().get(Table.META, CUT).thenCompose(cut -> resume(bytes, cut));
             }
             return node.storage().scan(Table.DATA, Storage.KeyRange.ALL, ANY).thenCompose(page -> {
                 boolean empty = page.entries().isEmpty() && page.resumeAfter() == null;
@@ -254,10 +251,23 @@ public final class RecoveringSlots {
         });
     }
 
+    private CompletionStage<DiskState> resume(Bytes slots, @Nullable Bytes cut) {
+        SlotSet stored = decode(slots, cut, node.table().log2Slots());
+        CompletionStage<SlotSet> refills = listsRefills(slots)
+                ? node.storage().get(Table.META, refillsKey(range.loop())).thenApply(bits -> refillsOf(stored, bits))
+                : CompletableFuture.completedFuture(stored);
+        return refills.thenApply(found -> {
+            resume(stored, found);
+            oldCopy = cut != null && marksOldCopy(cut) && !recovering.isEmpty();
+            return DiskState.KNOWN;
+        });
+    }
+
     /** The last process may have stored the ring, but not yet the recovering slots that follow from it. */
-    private void resume(SlotSet stored, boolean refills) {
+    private void resume(SlotSet stored, SlotSet refills) {
         recovering = stored.splitInto(node.table().log2Slots());
-        onlyDamaged = refills ? new BitSet() : (BitSet) recovering.clone();
+        onlyDamaged = (BitSet) recovering.clone();
+        onlyDamaged.andNot(refills.splitInto(node.table().log2Slots()));
         markTakenOver(node.ring().state());
         if (node.table().width() == 1) {
             // No other owner is left to recover from.
@@ -276,18 +286,33 @@ public final class RecoveringSlots {
     private WriteBatch batch() {
         BitSet notWhole = (BitSet) recovering.clone();
         lacking.keySet().forEach(notWhole::set);
-        boolean refills = !recovering.stream().allMatch(onlyDamaged::get);
-        return WriteBatch.put(Table.META, KEY, encode(notWhole, refills))
-                .andPut(Table.META, CUT, cut(node.table().log2Slots(), oldCopy));
+        BitSet refills = (BitSet) recovering.clone();
+        refills.andNot(onlyDamaged);
+        WriteBatch batch = new WriteBatch();
+        encode(range, notWhole, refills, (key, value) -> batch.andPut(Table.META, key, value));
+        return batch.andPut(Table.META, CUT, cut(node.table().log2Slots(), oldCopy));
     }
 
-    private static Bytes encode(BitSet slots, boolean refills) {
+    private static void encode(ShardRange range, BitSet slots, BitSet refills, BiConsumer<Bytes, Bytes> entries) {
         byte[] bits = slots.toByteArray();
-        return Bytes.owning(refills || slots.isEmpty() ? bits : Arrays.copyOf(bits, bits.length + 1));
+        if (refills.equals(slots)) {
+            entries.accept(KEY, Bytes.owning(bits));
+        } else {
+            entries.accept(KEY, Bytes.owning(Arrays.copyOf(bits, bits.length + 1)));
+            entries.accept(refillsKey(range.loop()), Bytes.owning(refills.toByteArray()));
+        }
     }
 
-    private static boolean marksRefill(Bytes slots) {
-        return slots.length() > 0 && slots.at(slots.length() - 1) != 0;
+    private static Bytes refillsKey(int loop) {
+        return ShardEntries.REFILLS.key(loop);
+    }
+
+    private static boolean listsRefills(Bytes slots) {
+        return slots.length() > 0 && slots.at(slots.length() - 1) == 0;
+    }
+
+    private static SlotSet refillsOf(SlotSet stored, @Nullable Bytes listed) {
+        return decode(listed == null ? Bytes.EMPTY : listed, null, stored.log2Slots());
     }
 
     private static Bytes cut(int log2Slots, boolean oldCopy) {
@@ -311,12 +336,19 @@ public final class RecoveringSlots {
             return;
         }
         List<SlotSet> former = new ArrayList<>();
-        for (int i = 0; i < slots.size(); i++) {
-            former.add(decode(slots.get(i), cuts.isEmpty() ? null : cuts.get(i), log2Slots));
+        List<SlotSet> refills = new ArrayList<>();
+        for (int loop = 0; loop < slots.size(); loop++) {
+            SlotSet stored = decode(slots.get(loop), cuts.isEmpty() ? null : cuts.get(loop), log2Slots);
+            Bytes listed = entries.take(refillsKey(loop)).stream().findFirst().orElse(null);
+            former.add(stored);
+            refills.add(listsRefills(slots.get(loop)) ? refillsOf(stored, listed) : stored);
         }
         for (ShardRange range : entries.ranges()) {
-            BitSet own = SlotSet.within(range, log2Slots, former).slots();
-            entries.put(range, KEY, encode(own, slots.stream().anyMatch(RecoveringSlots::marksRefill)));
+            encode(
+                    range,
+                    SlotSet.within(range, log2Slots, former).slots(),
+                    SlotSet.within(range, log2Slots, refills).slots(),
+                    (key, value) -> entries.put(range, key, value));
             entries.put(range, CUT, cut(log2Slots, cuts.stream().anyMatch(RecoveringSlots::marksOldCopy)));
         }
     }

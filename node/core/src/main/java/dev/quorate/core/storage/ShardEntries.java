@@ -30,6 +30,9 @@ public final class ShardEntries {
      */
     public static final Storage.KeyRange LONE_NOTES = Storage.KeyRange.below("lone-writes");
 
+    /** The slots that each loop refills while it also repairs damage. They get no prefix either. */
+    public static final Storage.KeyRange REFILLS = Storage.KeyRange.below("refills");
+
     private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(4096, 1 << 20);
 
     private final List<Storage.Entry> former;
@@ -78,7 +81,7 @@ public final class ShardEntries {
     }
 
     static Bytes storedKey(ShardRange range, Bytes key) {
-        return range.isAll() || LONE_NOTES.contains(key)
+        return range.isAll() || LONE_NOTES.contains(key) || REFILLS.contains(key)
                 ? key
                 : OF_LOOPS.key(range.loops() << Short.SIZE | range.loop()).concat(key);
     }
