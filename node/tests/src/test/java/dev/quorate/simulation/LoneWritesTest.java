@@ -153,6 +153,7 @@ class LoneWritesTest extends UnattendedCluster {
     @Test
     @WithMistakes
     void eachMissingRuleIsCaught() {
+        assertCaught("Y11_A_REMOVED_NODE_PURGES", this::aRemovedNodeThatLearnsTheRingPurgesNothing, "rescued writes");
         assertCaught(
                 "Y11_ANY_NODE_ACKNOWLEDGES_ALONE",
                 this::oneOtherNodeAloneAcknowledgesNothingSinceItHasNoNote,

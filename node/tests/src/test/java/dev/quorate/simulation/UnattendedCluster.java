@@ -48,6 +48,7 @@ abstract class UnattendedCluster {
     int writes;
     long hintBytes = 1 << 20;
     int mostLoops = 1;
+    List<Bucket> moreBuckets = List.of();
 
     void assertAllWritesHaveThreeReplicas() {
         assertThat(acknowledged)
@@ -108,7 +109,7 @@ abstract class UnattendedCluster {
     /** Several clusters are linked. The tests break and use the first one. */
     void found(List<ClusterSpec> clusters) {
         LinkSpec links = new LinkSpec(LinkSpec.Shape.MESH, false, false, 20 * MILLI, 0);
-        fleet = new Fleet(new SimWorld(1), clusters, links, spec -> List.of(), new Subject());
+        fleet = new Fleet(new SimWorld(1), clusters, links, spec -> moreBuckets, new Subject());
         cluster = fleet.first();
         fleet.clusters().forEach(SimCluster::startAll);
         pass(12);

@@ -3,14 +3,17 @@ package dev.quorate.core.replica;
 import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.Tally;
 import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +23,20 @@ import org.jspecify.annotations.Nullable;
  * Says from which write on a disk may hold the only copy of acknowledged writes, and picks those from its records (rules.md Y11).
  *
  * @param dot of the first such write. The node's later writes have higher ones, also after a restart
- * @param seconds its time since 2020. It stands in for the dot in counters, which keep no dots
+ * @param seconds its time since 2020. Each event loop counts its own dots, so an old write of a busy one may have a higher dot
  */
 public record LoneNote(Dot dot, int seconds) {
+    /** The note for the write in that record whose lowest dot is {@code first}. A retry notes a write that was made earlier. */
+    static LoneNote of(Dot first, VersionedObject written, int nowSeconds) {
+        long seconds = Math.min(nowSeconds, written.context().latestSeconds());
+        for (Sibling sibling : written.siblings()) {
+            if (sibling.dot().actor().equals(first.actor()) && sibling.dot().compareTo(first) >= 0) {
+                seconds = Math.min(seconds, secondsOf(sibling));
+            }
+        }
+        return new LoneNote(first, (int) seconds);
+    }
+
     /** The earliest note of any event loop among these entries of the table META. */
     public static Optional<LoneNote> in(List<Storage.Entry> meta) {
         return meta.stream()
@@ -33,16 +47,20 @@ public record LoneNote(Dot dot, int seconds) {
 
     /**
      * The record with only the writes that the node has made since; null if it has none. The other values may have been deleted and collected meanwhile, or
-     * may still live, so the result neither has nor supersedes them. A counter stays whole.
+     * may still live, so the result neither has nor supersedes them. A counter keeps the shares to which the node may have added since.
      */
     public @Nullable StoredRecord writesIn(StoredRecord record) {
         VersionedObject object = record.object();
-        // Each event loop counts its own dots, so an old write of a busy one may have a higher dot than the note.
         if (object.context().latestSeconds() < seconds) {
             return null;
         }
-        if (object.counter() != null) {
-            return new StoredRecord(record.key(), object, null);
+        CounterState counter = object.counter();
+        if (counter != null) {
+            CounterState part = counter.withOnly(this::mayHaveGrown);
+            return part.equals(CounterState.EMPTY)
+                    ? null
+                    : new StoredRecord(
+                            record.key(), part.toObject(object.context().latestSeconds()), null);
         }
         List<Sibling> own = object.siblings().stream().filter(this::includes).toList();
         if (own.isEmpty() || Ballots.areIn(object)) {
@@ -59,7 +77,19 @@ public record LoneNote(Dot dot, int seconds) {
         Actor writer = sibling.dot().actor();
         return writer.cluster() == dot.actor().cluster()
                 && writer.node() == dot.actor().node()
-                && sibling.dot().compareTo(dot) >= 0;
+                && sibling.dot().compareTo(dot) >= 0
+                && secondsOf(sibling) >= seconds;
+    }
+
+    /** A process adds only to the shares that it has opened (rules.md N2). Their names have a share group in place of the cluster. */
+    private boolean mayHaveGrown(Tally.Share share) {
+        Actor writer = share.name().actor();
+        return writer.node() == dot.actor().node()
+                && Long.compareUnsigned(writer.boot(), dot.actor().boot()) >= 0;
+    }
+
+    private static long secondsOf(Sibling sibling) {
+        return Math.max(0, HybridClock.millisOf(sibling.hybridTime()) / 1000 - Sibling.EPOCH_SECONDS);
     }
 
     LoneNote earlier(LoneNote other) {

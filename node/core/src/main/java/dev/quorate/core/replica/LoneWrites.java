@@ -74,8 +74,7 @@ public final class LoneWrites {
      * @param first the lowest dot of the write
      */
     public void note(Dot first, StoredRecord written, WriteBatch batch) {
-        LoneNote write = new LoneNote(
-                first, Math.min(local.nowSeconds(), written.object().context().latestSeconds()));
+        LoneNote write = LoneNote.of(first, written.object(), local.nowSeconds());
         periods.merge(period, write, LoneNote::earlier);
         LoneNote needed = stored == null ? write : stored.earlier(write);
         if (!needed.equals(stored)) {

@@ -3,6 +3,7 @@ package dev.quorate.core.version;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,9 +63,18 @@ public record CounterState(Tally added, Tally deleted, SortedMap<Integer, Tally>
         return with(added.without(expired), gone);
     }
 
-    /** Whether it has a copy of each share of the other state that is as long. A sum proves nothing about a disk that was not asked before the folding. */
+    /** Whether it has each undeleted share of the other state in full. A sum proves nothing about a disk that was not asked before the folding. */
     public boolean hasSharesOf(CounterState other) {
-        return added.hasSharesOf(other.added) && deleted.hasSharesOf(other.deleted);
+        return added.hasSharesOf(other.added.beyond(other.deleted));
+    }
+
+    /** The state with only these shares, and all deletes. A delete needs the increments that it cancels, so those stay. */
+    public CounterState withOnly(Predicate<Tally.Share> kept) {
+        Tally part = new Tally(added.shares().stream().filter(kept).toList(), List.of()).union(deleted);
+        for (Tally later : scheduled.values()) {
+            part = part.union(later);
+        }
+        return new CounterState(part.withoutFolded(), deleted, scheduled);
     }
 
     /** With other tallies. What they have deleted does not stay scheduled, so a counter does not fill up with scheduled deletes. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionRules;
@@ -24,7 +26,7 @@ class LoneNoteTest {
                         new Key(1, Bytes.utf8("key")),
                         CausalContext.EMPTY,
                         new Dot(SELF, sequence),
-                        1,
+                        HybridClock.ofMillis(ExpiryTimes.millisOf(seconds, 0)),
                         Sibling.Content.VALUE,
                         Bytes.utf8("value"),
                         seconds);
@@ -38,5 +40,32 @@ class LoneNoteTest {
         assertThat(note.writesIn(written(5_000_001, NOTED_SECONDS))).isNotNull();
         assertThat(note.writesIn(written(1_000, NOTED_SECONDS))).isNotNull();
         assertThat(note.writesIn(written(999, NOTED_SECONDS))).isNull();
+    }
+
+    @Test
+    void norIsItRescuedBesideANewWriteOfItsKey() {
+        StoredRecord old = written(5_000_000, NOTED_SECONDS - 86_400);
+        StoredRecord both = new VersionRules((kept, dropped) -> {})
+                .merge(old, old.key(), written(5_000_002, NOTED_SECONDS).object());
+        assertThat(both.object().dots()).hasSize(2);
+
+        assertThat(new LoneNote(new Dot(SELF, 1_000), NOTED_SECONDS)
+                        .writesIn(both)
+                        .object()
+                        .dots())
+                .containsExactly(new Dot(SELF, 5_000_002));
+    }
+
+    @Test
+    void theNoteOfARetryCoversItsFirstAttempt() {
+        StoredRecord first = written(7, NOTED_SECONDS - 5);
+        StoredRecord both = new VersionRules((kept, dropped) -> {})
+                .merge(first, first.key(), written(9, NOTED_SECONDS).object());
+
+        assertThat(LoneNote.of(new Dot(SELF, 7), both.object(), NOTED_SECONDS)
+                        .writesIn(both)
+                        .object()
+                        .dots())
+                .hasSize(2);
     }
 }

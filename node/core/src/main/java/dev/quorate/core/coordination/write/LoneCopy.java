@@ -6,7 +6,9 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,16 @@ final class LoneCopy {
         if (local.node().storage().refusal(Storage.WriteKind.REPLICA_MERGE) != null) {
             return false;
         }
-        Dot first = held.object().dots().stream()
+        List<Sibling> siblings = held.object().siblings();
+        // The items of one add have one time. If the last of them has been removed, any earlier item may be part of it.
+        long time = siblings.stream()
+                .filter(sibling -> sibling.dot().equals(last))
+                .mapToLong(Sibling::hybridTime)
+                .findFirst()
+                .orElse(0);
+        Dot first = siblings.stream()
+                .filter(sibling -> sibling.hybridTime() >= time)
+                .map(Sibling::dot)
                 .filter(dot -> dot.actor().equals(last.actor()) && dot.compareTo(last) < 0)
                 .findFirst()
                 .orElse(last);
