@@ -89,6 +89,12 @@ public record ProtectionGap(String text, String next) {
     static ProtectionGap ofLostMachine(NodeEntry lost, RingState ring) {
         String what = "The cluster has replaced " + lost.id() + " on host "
                 + lost.placement().host() + ", and has one node less. ";
+        if (ring.scaling().isOn()) {
+            return new ProtectionGap(
+                    what
+                            + "The autoscaler orders another if 'kvctl autoscale status' wants one. Otherwise accept the smaller cluster.",
+                    "kvctl cluster clear " + lost.id());
+        }
         boolean anyWaits = ring.active().stream().anyMatch(entry -> entry.status() == NodeStatus.JOINING);
         return anyWaits
                 ? new ProtectionGap(what + "A node waits to join.", "kvctl cluster plan")

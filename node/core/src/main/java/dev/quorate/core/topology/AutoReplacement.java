@@ -162,11 +162,11 @@ final class AutoReplacement {
         return !ring.isVacant(member) && Spread.isAloneInDatacenter(ring, member);
     }
 
-    /** Without a controller, each long outage would shrink the cluster for good, unless a new machine has taken the place. */
+    /** Notes the machine by which the cluster shrinks. The status names it, and without a controller it joins again when it returns. */
     private RingState awaiting(NodeId member, RingState next) {
         boolean shrinks =
                 ring.statusOf(member) == NodeStatus.NORMAL && joiners().stream().allMatch(this::hasReturned);
-        return shrinks && !ring.scaling().isOn()
+        return shrinks
                 ? next.amend()
                         .replacements(next.replacements().awaiting(new AwaitedMachine(member, ring.nextNodeNumber())))
                         .build()
@@ -177,7 +177,7 @@ final class AutoReplacement {
     @Nullable
     RingState readmission() {
         List<AwaitedMachine> awaited = new ArrayList<>(ring.replacements().awaited());
-        if (awaited.removeIf(machine -> ring.withDisks().stream().anyMatch(member -> isOn(machine, member)))) {
+        if (awaited.removeIf(this::isSettled)) {
             return ring.edit()
                     .replacements(ring.replacements().withAwaited(awaited))
                     .build();
@@ -192,6 +192,16 @@ final class AutoReplacement {
                         && Spread.lostBy(ring, to.next()).isEmpty()
                 ? to.next()
                 : null;
+    }
+
+    /** A controller may let the successor of a machine leave later, or the machine itself at its return. Neither is a loss. */
+    private boolean isSettled(AwaitedMachine machine) {
+        if (!ring.scaling().isOn()) {
+            return ring.withDisks().stream().anyMatch(member -> isOn(machine, member));
+        }
+        return !LostMachines.of(ring).contains(ring.node(machine.removed()))
+                || ring.nodes().values().stream()
+                        .anyMatch(node -> node.status() == NodeStatus.LEFT && isOn(machine, node.id()));
     }
 
     private boolean hasReturned(NodeId joiner) {

@@ -47,6 +47,7 @@ class AutoReplacementTest {
     private final Map<NodeId, MemberHealth> health = new HashMap<>();
     private final SortedMap<NodeId, PlanScope.DiskUse> disks = new TreeMap<>();
     private Planner planner = planner(2, 2);
+    private int replicas = 3;
     private RingState ring;
     private DiskReports reports = DiskReports.NOT_ASKED;
 
@@ -344,8 +345,14 @@ class AutoReplacementTest {
                         Planted.during("Y13_THE_FILE_DECIDES", this::aMachineReturnsWithThePlacementThatItHadInTheRing))
                 .hasMessageContaining("its placement");
         assertThatThrownBy(() -> Planted.during(
+                        "Y14_A_RETURN_IGNORES_THE_SPREAD", this::aReturnThatWouldCostASlotARackIsLeftToTheOperator))
+                .hasMessageContaining("the readmission");
+        assertThatThrownBy(() -> Planted.during(
                         "Y9_A_SILENT_OWNER_COUNTS", this::anEmptyDiskNeedsTheWordOfThePresentDisksOfAllOtherOwners))
                 .hasMessageContaining("without an answer");
+        assertThatThrownBy(() -> Planted.during(
+                        "Y9_A_HANGING_OWNER_COUNTS", this::anEmptyDiskNeedsTheWordOfThePresentDisksOfAllOtherOwners))
+                .hasMessageContaining("beside a disk that hangs");
     }
 
     @Test
@@ -394,6 +401,18 @@ class AutoReplacementTest {
         assertThat(judge().readmission()).isNull();
     }
 
+    /** A rack may hold two of four replicas, so the join would take some slots out of rack c. */
+    @Test
+    void aReturnThatWouldCostASlotARackIsLeftToTheOperator() {
+        replicas = 4;
+        cluster("a", "b", "b", "c", "a");
+        replaceCompletely();
+        admit("m3", "b");
+
+        assertThat(judge().readmission()).as("the readmission").isNull();
+        assertThat(planner.commit(ring, PlanScope.STAGED)).isInstanceOf(Step.To.class);
+    }
+
     @Test
     void theJoinOfAnyOtherMachineIsLeftToTheOperator() {
         cluster(4);
@@ -406,11 +425,33 @@ class AutoReplacementTest {
 
     @Test
     void aControllerDecidesByItselfWhichMachinesJoin() {
+        replaceUnderAController();
+        NodeId returned = admit("m3", "r");
+        assertThat(judge().readmission()).isNull();
+
+        change(edit -> edit.stage(returned, new StagedChange.Leave()));
+        ring = ((Step.To) planner.commit(ring, PlanScope.STAGED)).next();
+        assertThat(LostMachines.of(judge().readmission()))
+                .as("once it is not wanted")
+                .isEmpty();
+    }
+
+    @Test
+    void underAControllerAMachineIsLostUntilAnotherHasJoined() {
+        replaceUnderAController();
+        admit("m9", "r");
+        assertThat(judge().readmission()).isNull();
+        assertThat(LostMachines.of(ring)).extracting(NodeEntry::id).containsExactly(DEAD);
+
+        ring = ((Step.To) planner.commit(ring, PlanScope.STAGED)).next();
+        assertThat(judge().readmission().replacements().awaited()).isEmpty();
+    }
+
+    private void replaceUnderAController() {
         cluster(4);
         change(edit -> edit.scaling(new ScalingSettings(
                 3, 9, 0, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0, Duration.ofHours(2))));
-
-        assertThat(choice().next().replacements().awaited()).isEmpty();
+        replaceCompletely();
     }
 
     private static Planner planner(int r, int w) {
@@ -446,7 +487,7 @@ class AutoReplacementTest {
                     return node.entry(node.placement(new NodeId(number)), NodeStatus.NORMAL);
                 })
                 .toList();
-        ring = RingState.founding(founders, 3, 5, Feature.LATEST_LEVEL)
+        ring = RingState.founding(founders, replicas, 5, Feature.LATEST_LEVEL)
                 .scaling(ScalingSettings.DEFAULTS.withReplaceAfter(Duration.ofHours(2)))
                 .build();
         health.put(DEAD, DOWN);
