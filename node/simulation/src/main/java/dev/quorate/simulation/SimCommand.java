@@ -269,7 +269,7 @@ public final class SimCommand extends SweepCommand {
                     "Run clusters that give up nodes which are cut off, half dead or wrongly mounted, and must lose no write.")
     static final class OfGivingUp extends SweepCommand {
         OfGivingUp() {
-            super("sim giving-up", List.of("members_", "sim_rescued_"));
+            super("sim giving-up", List.of("members_", "sim_rescued_", "sim_returns_"));
         }
 
         @Override

@@ -36,7 +36,8 @@ class GivingUpSimulationTest {
             sweep.add(report);
         }
         if (Seeds.runsAllSeeds()) {
-            for (String counter : List.of("members_replaced_total", "sim_rescued_keys_total")) {
+            for (String counter :
+                    List.of("members_replaced_total", "sim_rescued_keys_total", "sim_returns_under_a_new_id_total")) {
                 assertThat(sweep.counter(counter)).as(counter).isPositive();
             }
         }
@@ -51,6 +52,8 @@ class GivingUpSimulationTest {
         "Y12_OTHER_VALUES_ARE_RESCUED_TOO, Y12",
         "Y12_OTHER_VALUES_ARE_SUPERSEDED, Y12",
         "Y12_ANY_RECORD_HOLDS_THE_WRITE, Y11",
+        "Y12_THE_NOTE_SETS_NO_BEGINNING, Y12",
+        "Y13_THE_FILE_DECIDES, Y13",
         "Y14_THE_SPREAD_IS_IGNORED, Y14"
     })
     @WithMistakes

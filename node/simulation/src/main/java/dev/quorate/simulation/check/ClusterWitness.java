@@ -76,7 +76,7 @@ final class ClusterWitness implements ClusterObserver {
         this.order = new OrderWitness(cluster, findings);
         if (cluster.ring().latest().scaling().replaces()) {
             cluster.ring().onChange(ring -> VacancyWitness.check(ring, findings));
-            cluster.ring().onChange(new GivingUpWitness(cluster, findings)::adopted);
+            cluster.ring().onChange(new GivingUpWitness(cluster, findings, metrics)::adopted);
         }
     }
 

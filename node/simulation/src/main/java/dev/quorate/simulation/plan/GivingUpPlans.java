@@ -3,6 +3,7 @@ package dev.quorate.simulation.plan;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.simulation.workload.FallbackWorkload;
+import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
@@ -40,6 +41,15 @@ public final class GivingUpPlans {
         }
     }
 
+    /** Varies the scenes from one turn through them to the next. */
+    private enum Course {
+        /** Clients use the default quorums until just before the victim's fault. */
+        FALLS_BACK_AND_RETURNS,
+        RETURNS,
+        /** A victim that the cluster has removed runs on with its former disk until the faults end. */
+        STAYS_AWAY
+    }
+
     private GivingUpPlans() {}
 
     /** With even seeds, processes have up to three event loops. */
@@ -63,15 +73,41 @@ public final class GivingUpPlans {
         List<Consistency> levels = scene == Predicament.WRONG_MOUNTS
                 ? List.of(Consistency.DEFAULT)
                 : List.of(Consistency.ONE, Consistency.ONE, Consistency.LOCAL_QUORUM, Consistency.DEFAULT);
-        Plan plan = builder.buildExactly(
-                List.of(new FallbackWorkload(builder.moments(random.between(100, 300)), victim, levels)));
+        List<Moment> steps = builder.moments(random.between(100, 300));
+        Plan plan = builder.buildExactly(List.of());
         LinkSpec links = scene == Predicament.LINKED ? builder.links(LinkSpec.Shape.MESH, true, false) : LinkSpec.NONE;
-        return new Plan(plan.clusters(), links, plan.workloads())
-                .withCluster(withFaultsOf(victim, plan.first(), scene, random));
+        ClusterSpec cluster = withFaultsOf(victim, plan.first(), scene, random);
+        Course course = Course.values()[Math.floorMod(seed / Predicament.values().length, Course.values().length)];
+        Fault ofVictim = cluster.faults().get(plan.first().faults().size());
+        long calmNanos = course == Course.FALLS_BACK_AND_RETURNS ? ofVictim.atNanos() - SECOND / 2 : 0;
+        boolean returns = course != Course.STAYS_AWAY && nodes > 3 && scene != Predicament.WRONG_MOUNTS;
+        return new Plan(plan.clusters(), links, List.of(new FallbackWorkload(steps, victim, levels, calmNanos)))
+                .withCluster(returns ? withReturnOf(victim, cluster) : cluster);
+    }
+
+    private static ClusterSpec withReturnOf(int victim, ClusterSpec cluster) {
+        int successor = cluster.setup().nodes() + 1;
+        List<Fault> faults = new ArrayList<>(cluster.faults());
+        faults.add(new Fault(faults.size(), Fault.Kind.RETURN, 0, 0, victim, successor, 0, 0, 0));
+        List<Integer> datacenters = new ArrayList<>(cluster.deployment().datacenters());
+        if (!datacenters.isEmpty()) {
+            datacenters.add(datacenters.get(victim - 1));
+        }
+        return new ClusterSpec(
+                cluster.number(),
+                cluster.setup().withNodes(successor),
+                deploymentIn(datacenters),
+                cluster.tuning(),
+                cluster.mostLoops(),
+                faults,
+                cluster.changes());
+    }
+
+    private static Deployment deploymentIn(List<Integer> datacenters) {
+        return new Deployment(datacenters, Deployment.WITH_EXPIRY.level(), 0, 0, Deployment.WITH_EXPIRY.lifecycle());
     }
 
     private static void addClusters(PlanBuilder builder, Predicament scene, int nodes, SimRandom random) {
-        Deployment usual = Deployment.WITH_EXPIRY;
         List<Integer> datacenters = scene == Predicament.DATACENTERS
                 ? IntStream.range(0, nodes).mapToObj(node -> random.nextInt(4)).toList()
                 : Collections.nCopies(scene == Predicament.RELABELLED ? nodes : 0, 0);
@@ -84,10 +120,10 @@ public final class GivingUpPlans {
                 nodes,
                 3,
                 writes,
-                new Deployment(datacenters, usual.level(), 0, 0, usual.lifecycle()),
+                deploymentIn(datacenters),
                 tuning.replacingAfter(Duration.ofSeconds(replaceAfterSeconds)));
         if (scene == Predicament.LINKED) {
-            builder.addCluster(1, 1, writes, usual, tuning);
+            builder.addCluster(1, 1, writes, Deployment.WITH_EXPIRY, tuning);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
@@ -47,6 +48,8 @@ final class FallbackClients {
     private final List<Bucket> buckets;
     private final SimRandom random;
     private final List<Fact> facts = new ArrayList<>();
+    private final long fallBackAtNanos;
+    private final long fallBackAtMillis;
     private int values;
 
     FallbackClients(Stage stage, FallbackWorkload plan, List<Bucket> buckets) {
@@ -54,10 +57,17 @@ final class FallbackClients {
         this.plan = plan;
         this.buckets = buckets;
         this.random = stage.world().random("fallback clients", 0);
+        this.fallBackAtNanos = stage.world().now() + plan.calmNanos();
+        this.fallBackAtMillis = stage.fleet().first().nowMillis(plan.favourite()) + plan.calmNanos() / 1_000_000;
     }
 
     List<Fact> facts() {
         return facts;
+    }
+
+    /** No write asks for a single node before this time of the favourite's clock. */
+    long fallBackAtMillis() {
+        return fallBackAtMillis;
     }
 
     void act() {
@@ -104,7 +114,7 @@ final class FallbackClients {
                 key.bytes(),
                 value,
                 context,
-                random.pick(plan.levels()),
+                stage.world().now() < fallBackAtNanos ? Consistency.DEFAULT : random.pick(plan.levels()),
                 OptionalInt.empty(),
                 OptionalInt.empty(),
                 false,

@@ -12,14 +12,15 @@ import java.util.List;
  *
  * @param favourite the machine of the first cluster that gets half of the requests
  * @param levels from which each request draws its own
+ * @param calmNanos for so long, all requests use the default quorums instead
  */
-public record FallbackWorkload(List<Moment> steps, int favourite, List<Consistency> levels)
+public record FallbackWorkload(List<Moment> steps, int favourite, List<Consistency> levels, long calmNanos)
         implements Workload<Moment> {
     private static final String PREFIX = "fallback-";
 
     @Override
     public FallbackWorkload withSteps(List<Moment> fewer) {
-        return new FallbackWorkload(fewer, favourite, levels);
+        return new FallbackWorkload(fewer, favourite, levels, calmNanos);
     }
 
     @Override
@@ -44,7 +45,7 @@ public record FallbackWorkload(List<Moment> steps, int favourite, List<Consisten
         return new Clients() {
             @Override
             public void probe() {
-                new RescueCheck(stage, clients.facts()).run();
+                new RescueCheck(stage, clients).run();
             }
         };
     }

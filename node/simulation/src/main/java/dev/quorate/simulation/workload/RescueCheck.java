@@ -3,11 +3,15 @@ package dev.quorate.simulation.workload;
 import dev.quorate.core.RescueReview;
 import dev.quorate.core.RescueReview.RescueFate;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.version.CounterRules;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.workload.FallbackClients.Fact;
+import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,43 +23,33 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Y11: each acknowledged write and delete is in the store. If a single node acknowledged it, it may be among the rescued writes instead
- *   <li>Y12: applying these brings them into all clusters, neither removes nor brings back any other value, and does nothing the second time
+ *   <li>Y12: these are only a disk's own writes since its clients fell back. Applying them brings them into all clusters, removes no other value, brings back
+ *       none whose delete is still stored, and does nothing the second time
  * </ul>
  */
 final class RescueCheck {
+    /** A note has whole seconds, and clocks differ. */
+    private static final long NOTE_PRECISION_MILLIS = 1000 + 2 * Deployment.SKEW_MILLIS;
+
     private final Stage stage;
     private final SimCluster home;
     private final List<Fact> facts;
+    private final long earliestNoteMillis;
 
-    RescueCheck(Stage stage, List<Fact> facts) {
+    RescueCheck(Stage stage, FallbackClients clients) {
         this.stage = stage;
         this.home = stage.fleet().first();
-        this.facts = facts;
+        this.facts = clients.facts();
+        this.earliestNoteMillis = clients.fallBackAtMillis() - NOTE_PRECISION_MILLIS;
     }
 
     void run() {
+        home.rescuedWrites().forEach(this::checkOrigin);
         List<StoredRecord> named = unsettled(home.rescuedWrites(), false);
         named.forEach(record -> stage.calls().met("rescued_keys"));
         judge("Y11", named);
-        List<Fact> gone = facts.stream()
-                .filter(fact -> fact.deleteSent && !has(stored(home, fact), fact))
-                .toList();
-        List<StoredRecord> wanted =
-                named.stream().filter(record -> !undoesOwnDelete(record)).toList();
-        List<StoredRecord> left = new ArrayList<>(unsettled(wanted, true));
-        left.stream()
-                .filter(record -> record.object().counter() == null)
-                .forEach(record -> violated("Y12", record.key(), "is not applied"));
-        named.stream().filter(this::undoesOwnDelete).forEach(left::add);
-        if (!wanted.isEmpty()) {
-            stage.settling().becomeEqual();
-            gone.stream()
-                    .filter(fact -> has(stored(home, fact), fact))
-                    .forEach(fact -> violated("Y12", fact.key, "the deleted " + fact.value.utf8() + " is back"));
-            judge("Y12", left);
-            if (review(wanted, true).contains(RescueFate.APPLIED)) {
-                stage.findings().violated("Y12", "", "a write is applied twice");
-            }
+        if (!named.isEmpty()) {
+            apply(named);
         }
         stage.await(
                 "the end of all notes of lone writes",
@@ -65,14 +59,59 @@ final class RescueCheck {
                 () -> {});
     }
 
-    /** The operator is warned of this case, and leaves the key alone. A value that another node has written is no such case. */
-    private boolean undoesOwnDelete(StoredRecord record) {
-        return record.object().dots().stream()
-                                .map(dot -> dot.actor().node())
-                                .distinct()
-                                .count()
-                        == 1
-                && facts.stream().anyMatch(fact -> fact.deleteSent && has(record, fact));
+    private void checkOrigin(StoredRecord rescued) {
+        if (rescued.object().counter() != null) {
+            return;
+        }
+        for (Sibling sibling : rescued.object().siblings()) {
+            if (!wasGivenUp(new NodeId(sibling.dot().actor().node()))) {
+                violated("Y12", rescued.key(), "the write " + sibling.dot() + " of another node is rescued");
+            } else if (HybridClock.millisOf(sibling.hybridTime()) < earliestNoteMillis) {
+                violated("Y12", rescued.key(), "the write " + sibling.dot() + " is rescued, and older than any note");
+            }
+        }
+    }
+
+    /** The first disk of a founder has the empty uuid. */
+    private boolean wasGivenUp(NodeId node) {
+        return home.ring().wasRemoved(node) || home.ring().latest().hasReplaced(node, "");
+    }
+
+    private void apply(List<StoredRecord> named) {
+        List<StoredRecord> declined =
+                named.stream().filter(this::outlivesItsDelete).toList();
+        declined.forEach(record -> stage.calls().met("rescued_after_collection"));
+        List<StoredRecord> wanted =
+                named.stream().filter(record -> !declined.contains(record)).toList();
+        List<Fact> gone = facts.stream()
+                .filter(fact -> fact.deleteSent && !has(stored(home, fact), fact))
+                .toList();
+        List<StoredRecord> left = new ArrayList<>(unsettled(wanted, true));
+        left.stream()
+                .filter(record -> record.object().counter() == null)
+                .forEach(record -> violated("Y12", record.key(), "is not applied"));
+        left.addAll(declined);
+        stage.settling().becomeEqual();
+        gone.stream()
+                .filter(fact -> has(stored(home, fact), fact))
+                .forEach(fact -> violated("Y12", fact.key, "the deleted " + fact.value.utf8() + " is back"));
+        judge("Y12", left);
+        if (review(wanted, true).contains(RescueFate.APPLIED)) {
+            stage.findings().violated("Y12", "", "a write is applied twice");
+        }
+    }
+
+    /** The operator is warned of this one case, and leaves the key alone: a rescued value was deleted, and the store has no trace of that any more. */
+    private boolean outlivesItsDelete(StoredRecord rescued) {
+        return facts.stream()
+                .filter(fact -> fact.deleteSent && fact.key.equals(rescued.key()))
+                .anyMatch(fact -> {
+                    StoredRecord stored = stored(home, fact);
+                    return rescued.object().values().stream()
+                            .filter(sibling -> sibling.value().equals(fact.value))
+                            .anyMatch(sibling ->
+                                    stored == null || !stored.object().context().covers(sibling.dot()));
+                });
     }
 
     private void judge(String rule, List<StoredRecord> named) {
@@ -102,10 +141,14 @@ final class RescueCheck {
 
     private boolean isKept(Fact fact, @Nullable StoredRecord stored, List<StoredRecord> rescued) {
         if (fact.bucket.type() == BucketType.COUNTER) {
-            long owed = facts.stream()
-                    .filter(each -> each.key.equals(fact.key) && (rescued.isEmpty() || !wasAlone(each.written)))
-                    .count();
-            return CounterRules.stateOf(stored, 0).value() >= owed;
+            List<Fact> increments =
+                    facts.stream().filter(each -> each.key.equals(fact.key)).toList();
+            long alone =
+                    increments.stream().filter(each -> wasAlone(each.written)).count();
+            long listed = rescued.stream()
+                    .mapToLong(record -> CounterRules.stateOf(record, 0).value())
+                    .sum();
+            return CounterRules.stateOf(stored, 0).value() + Math.min(alone, listed) >= increments.size();
         }
         if (fact.deleted != null) {
             return !has(stored, fact) || (wasAlone(fact.deleted) && !rescued.isEmpty());

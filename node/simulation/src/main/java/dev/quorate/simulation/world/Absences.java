@@ -148,7 +148,7 @@ final class Absences {
             if (process == null) {
                 continue;
             }
-            if (ring.isActive(machine.number()) && isRefused(machine, process) && random.chance(NOTICES_AT_A_LOOK)) {
+            if (ring.isActive(machine.number()) && noticesRefusal(machine)) {
                 room.stop(process);
                 setAside.add(machine.disk());
                 room.replaceDisk(machine, new SimDisk(), otherOwners);
@@ -157,6 +157,12 @@ final class Absences {
                 newDisks.join(machine, "next-disk-" + ++disks, disks);
             }
         }
+    }
+
+    /** Whether the machine runs, and finds out at this look that the cluster has given it up. */
+    boolean noticesRefusal(SimMachine machine) {
+        SimProcess process = machine.process();
+        return process != null && isRefused(machine, process) && random.chance(NOTICES_AT_A_LOOK);
     }
 
     /** By its own ring, or by the greeting of a peer. */

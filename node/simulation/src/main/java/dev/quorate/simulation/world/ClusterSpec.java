@@ -1,6 +1,7 @@
 package dev.quorate.simulation.world;
 
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * One cluster of a run as data: how it is built, and what happens to it. Times count from the start of the workloads.
@@ -65,6 +66,14 @@ public record ClusterSpec(
 
     public boolean has(Fault.Kind kind) {
         return faults.stream().anyMatch(fault -> fault.kind() == kind);
+    }
+
+    /** The machine for whose {@link Fault.Kind#RETURN return} that one stands; empty for an ordinary one. */
+    public OptionalInt formerOf(int machine) {
+        return faults.stream()
+                .filter(fault -> fault.kind() == Fault.Kind.RETURN && fault.other() == machine)
+                .mapToInt(Fault::machine)
+                .findFirst();
     }
 
     public boolean grows() {

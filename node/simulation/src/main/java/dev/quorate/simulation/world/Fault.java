@@ -138,6 +138,8 @@ public record Fault(
         /** A process crashes some seconds after each start, and is started again after a longer pause. */
         CRASH_LOOP,
         /** One machine after the other restarts with an empty directory, and refills slowly. One that is not admitted gets its disk back when the fault ends. */
-        WRONG_MOUNTS
+        WRONG_MOUNTS,
+        /** If the cluster removes the machine's node, it returns under a new id. The machine {@code other} stands for it then, and is off before. */
+        RETURN
     }
 }

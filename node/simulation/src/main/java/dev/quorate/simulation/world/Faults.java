@@ -64,6 +64,7 @@ final class Faults {
     private final ClockFaults clockFaults;
     private final NewDisks newDisks;
     private final Absences absences;
+    private final List<ReturningMachine> returns = new ArrayList<>();
     // By machine: the version of the ring in the copy that it was to recover from.
     private final Map<Integer, Long> ringsOfCopies = new TreeMap<>();
     private final AgreedRing ring;
@@ -107,6 +108,10 @@ final class Faults {
 
     private Victim victim(int machine) {
         return victims.get(machine - 1);
+    }
+
+    boolean awaitsReturn() {
+        return returns.stream().anyMatch(ReturningMachine::isUnderWay);
     }
 
     List<SimDisk> givenUpDisks() {
@@ -192,6 +197,7 @@ final class Faults {
             case OLD_COPY -> restoreOldCopy(machine, fault);
             case RECOVERED_COPY, SNAPSHOT -> recoverCopy(machine, fault);
             case ABSENCE -> absences.begin(machine, fault);
+            case RETURN -> returns.add(ReturningMachine.watch(world, calendar, room, ring, absences, fault));
             case CRASH_LOOP -> absences.crashAgainAndAgain(machine, fault);
             case WRONG_MOUNTS -> new WrongMounts(world, calendar, room, ring, absences, fault).begin(machine);
             case CROWDED_DISKS -> {

@@ -88,6 +88,7 @@ public final class MachineRoom {
             double rate = 1 + (expires ? 0 : setup.drift()) * (2 * random.nextDouble() - 1);
             machines.add(new SimMachine(number, new SimClock(world, skew, rate), random));
             machine(number).install(settings.deployment().firstSupportedLevel(number));
+            machine(number).lost(settings.spec().formerOf(number).isPresent());
         }
     }
 

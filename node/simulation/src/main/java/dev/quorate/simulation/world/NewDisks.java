@@ -6,6 +6,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Machines that come back with an empty disk and no founding file: they ask members to admit them, until one gives them their former place. One that still
@@ -42,8 +43,23 @@ final class NewDisks {
     }
 
     static Newcomer newcomer(SimMachine machine, String uuid) {
+        return newcomer(machine, uuid, null);
+    }
+
+    static Newcomer newcomer(SimMachine machine, String uuid, @Nullable NodeId former) {
         String host = "m" + machine.number();
-        return new Newcomer(uuid, 1, "dc", "rack", host, host + ":1", peerAddress(machine.number()), host + ":3");
+        return new Newcomer(
+                uuid,
+                1,
+                "dc",
+                "rack",
+                host,
+                host + ":1",
+                peerAddress(machine.number()),
+                host + ":3",
+                Feature.LATEST_LEVEL,
+                "",
+                former);
     }
 
     private boolean waits(SimMachine machine, SimDisk disk) {

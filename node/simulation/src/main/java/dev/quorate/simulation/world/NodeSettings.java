@@ -308,7 +308,9 @@ public final class NodeSettings {
         boolean disksAreLost = spec.has(Fault.Kind.WIPED_DISK) || !replaceAfter.isZero();
         List<Member> joining = new ArrayList<>();
         for (int number = setup.founders() + 1; number <= setup.nodes(); number++) {
-            joining.add(member(number));
+            if (spec.formerOf(number).isEmpty()) {
+                joining.add(member(number));
+            }
         }
         return RingState.of(
                         table(),

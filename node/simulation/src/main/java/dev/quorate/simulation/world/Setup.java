@@ -62,6 +62,37 @@ public record Setup(
         return (lost >> (machine - 1) & 1) == 1;
     }
 
+    public Setup withNodes(int machines) {
+        return new Setup(
+                seed,
+                machines,
+                n,
+                r,
+                w,
+                log2Slots,
+                keys,
+                clients,
+                blindWrites,
+                latencyNanos,
+                inOrder,
+                syncNanos,
+                coldReads,
+                coldNanos,
+                skewMillis,
+                drift,
+                hedgeNanos,
+                compareProbability,
+                maxSiblings,
+                chaosNanos,
+                lost,
+                lostByCrash,
+                readMode,
+                writeMode,
+                repair,
+                hintBytes,
+                founders);
+    }
+
     /** The cluster's own stream of that name. */
     SimRandom random(String name, long number) {
         return SimRandom.fork(seed, name, number);

@@ -385,7 +385,8 @@ public final class SimCluster implements FaultyPaths.Host {
 
     /** Null if no moves are left, all nodes use the same ring, and all old data has been deleted. */
     public @Nullable String unrest() {
-        return operator.unrest();
+        String unrest = operator.unrest();
+        return unrest == null && faults.awaitsReturn() ? "a replaced machine has not joined again" : unrest;
     }
 
     /** Ends all faults, except that some machines are lost: down, or cut off from all others. */
