@@ -199,7 +199,8 @@ final class AutoReplacement {
         if (!ring.scaling().isOn()) {
             return ring.withDisks().stream().anyMatch(member -> isOn(machine, member));
         }
-        return !LostMachines.of(ring).contains(ring.node(machine.removed()))
+        // All go together, since the successor of one that has gone would count for the next.
+return LostMachines.of(ring).isEmpty()
                 || ring.nodes().values().stream()
                         .anyMatch(node -> node.status() == NodeStatus.LEFT && isOn(machine, node.id()));
     }

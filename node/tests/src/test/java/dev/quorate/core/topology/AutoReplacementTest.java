@@ -447,8 +447,20 @@ class AutoReplacementTest {
         assertThat(judge().readmission().replacements().awaited()).isEmpty();
     }
 
-    private void replaceUnderAController() {
-        cluster(4);
+    @Test
+void underAControllerOneMachineMakesUpForOnlyOne() {
+ replaceUnderAController();
+ health.put(new NodeId(5), DOWN);
+ ring = judge().about(new NodeId(5)).next();
+ finishMoves();
+ admit("m9", "r");
+ ring = ((Step.To) planner.commit(ring, PlanScope.STAGED)).next();
+
+ assertThat(judge().readmission()).isNull();
+ assertThat(LostMachines.of(ring)).hasSize(1);
+}
+
+private void replaceUnderAController() { cluster(5);
         change(edit -> edit.scaling(new ScalingSettings(
                 3, 9, 0, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0, Duration.ofHours(2))));
         replaceCompletely();
@@ -499,6 +511,10 @@ class AutoReplacementTest {
 
     private void replaceCompletely() {
         ring = choice().next();
+finishMoves();
+}
+
+private void finishMoves() {
         change(edit -> {
             ring.moves().forEach(edit::finish);
             return edit;
