@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Each line has the node, the bucket, its type, the key, the time of the write and the values, separated by tabs. A line without a value is a delete, or a removal from a set."
-                    + " A counter has the sum of the replaced node's own increments. With -o json, each line is an object. Exits with 5 if a node does not answer.",
+                    + " A counter has the sum of the increments that its owners may lack. With -o json, each line is an object. Exits with 5 if a node does not answer.",
             "",
             "Examples:",
             "  kvctl rescue ls",
