@@ -42,6 +42,7 @@ import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ScanPages;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClusterClock;
@@ -81,6 +82,7 @@ public final class Shard {
     private final Links links;
     private final LinkReceiver linkReceiver;
     private final Collector collector;
+    private final BackgroundThrottle throttle;
     private final ScanPages scanPages;
     private final ChangePages changePages;
     private final ChangeCoordinator changes;
@@ -120,7 +122,7 @@ public final class Shard {
                 range);
         ReplicaSide side = new ReplicaSide(replica, capacity);
         this.rescue = side.rescue();
-        BackgroundThrottle throttle = new BackgroundThrottle(
+        this.throttle = new BackgroundThrottle(
                 node.clock(),
                 node.loop(),
                 node.timers(),
@@ -304,6 +306,17 @@ public final class Shard {
 
     public Collector collector() {
         return collector;
+    }
+
+    /** Whether that limit holds work of this shard back. */
+    public boolean isAt(RateLimit limit) {
+        return switch (limit) {
+            case COLLECTION -> collector.status().behind();
+            case CHANGE_LOG -> feeds.isAtLimit();
+            case LINK -> links.isAtLimit();
+            case HINTS -> hints.isAtLimit();
+            case REPAIR -> throttle.holdsBack(BackgroundActivity.REPAIR);
+        };
     }
 
     public Links links() {

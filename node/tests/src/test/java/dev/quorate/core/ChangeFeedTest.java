@@ -258,6 +258,7 @@ class ChangeFeedTest {
         }
         assertThat(world.copy).hasSize(400);
         assertThat(world.b.count("changes_evicted_total")).isPositive();
+        assertThat(world.b.core().shard().isAt(RateLimit.CHANGE_LOG)).isTrue();
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.lifecycle.MemberPoll;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
@@ -198,6 +200,34 @@ class CollectionTest {
             return false;
         });
         return requests;
+    }
+
+    @Test
+    void theKeysOfABucketThatIsOpenedToLinksDuringTheirRunWaitForTheNext() {
+        LifecycleWorld opened = openedBetweenTheQuestions();
+        assertThat(opened.entries(Table.DATA)).isEqualTo(3);
+
+        opened.collect();
+        assertThat(opened.entries(Table.DATA)).isZero();
+    }
+
+    @Test
+    @WithMistakes
+    void withoutThatRuleTheyGoThoughNoLinkWasAsked() {
+        assertThat(Planted.with("G17_THE_FIRST_LOOK_AT_THE_NOTE_COUNTS", CollectionTest::openedBetweenTheQuestions)
+                        .entries(Table.DATA))
+                .isZero();
+    }
+
+    private static LifecycleWorld openedBetweenTheQuestions() {
+        Bucket local = LifecycleWorld.bucket("local", 3, 3, 0).withLocal(true);
+        LifecycleWorld world = new LifecycleWorld(local.name(), LifecycleWorld.QUICK, local);
+        world.changeBuckets(catalog -> catalog.notingAlwaysLocal(List.of(local.id())));
+        world.delete(world.put("v", null));
+        world.askFirstQuestion();
+        world.changeBuckets(catalog -> catalog.with(local.withLocal(false)));
+        world.raiseFloor();
+        return world;
     }
 
     @Test

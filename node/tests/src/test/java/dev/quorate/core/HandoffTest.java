@@ -42,6 +42,21 @@ class HandoffTest {
     private final List<NodeId> others = others();
 
     @Test
+    void anOwnerNamesItsRatesWhileTheAnnouncedHintsNeedLong() {
+        LifecycleWorld world = new LifecycleWorld();
+        Shard owner = world.cluster.node(world.b).core().shard();
+        world.send(world.b, new PeerRequest.AskHintCredits(1000, 1 << 20));
+        assertThat(owner.isAt(RateLimit.HINTS)).isFalse();
+        world.send(world.b, new PeerRequest.AskHintCredits(100_000_000, 1 << 20));
+        assertThat(owner.isAt(RateLimit.HINTS)).isTrue();
+        world.send(world.b, new PeerRequest.AskHintCredits(1000, 1L << 40));
+        assertThat(owner.isAt(RateLimit.HINTS)).isTrue();
+
+        world.cluster.pass(Duration.ofSeconds(20));
+        assertThat(owner.isAt(RateLimit.HINTS)).isFalse();
+    }
+
+    @Test
     void anOwnerThatComesBackReceivesItsHintsWhichAreThenDeleted() {
         stop(second, third);
         put("v", 3);

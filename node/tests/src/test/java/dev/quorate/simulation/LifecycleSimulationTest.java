@@ -47,6 +47,8 @@ class LifecycleSimulationTest {
             for (String counter : List.of(
                     "tombstones_collected_total",
                     "tombstones_postponed_total",
+                    "tombstones_scratch_bytes_total",
+                    "tombstones_scratch_failures_total",
                     "tombstones_spans_vouched_total",
                     "tombstones_questions_repeated_total",
                     "tombstones_outlasting_restart_total",

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.ProtectionGap;
+import dev.quorate.core.RateLimit;
+import dev.quorate.core.Shard;
 import dev.quorate.core.UserFollower;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -138,6 +140,22 @@ class LinkedClustersTest {
         assertThat(arrived("new")).isTrue();
         assertThat(waiting()).isGreaterThan(500);
         assertThat(metrics.total("link_sent_bytes_total")).isBetween(15_000L, 25_000L);
+    }
+
+    @Test
+    void theRateIsNamedOnceItKeepsALinkAMinuteBehind() {
+        linked(LinkConfig.DEFAULTS.withBytesPerSecond(1000));
+        Shard sender = east.serving().get(0).core().shards().get(0);
+        cut();
+        putKeys(0, 300);
+        pass(61);
+        assertThat(sender.isAt(RateLimit.LINK)).isFalse();
+
+        lines.heal();
+        pass(6);
+        assertThat(sender.isAt(RateLimit.LINK)).isTrue();
+        pass(30);
+        assertThat(sender.isAt(RateLimit.LINK)).isFalse();
     }
 
     @Test

@@ -129,6 +129,11 @@ public final class HintDelivery {
         return local.records().hints().backlog(peer).keys() + intake.announcedKeys();
     }
 
+    /** Whether the hints for this node would take long even at the configured rates. */
+    public boolean isAtLimit() {
+        return intake.isAtLimit();
+    }
+
     /** The waiting hints, by owner. */
     public List<HintStatus> status() {
         List<HintStatus> all = new ArrayList<>();

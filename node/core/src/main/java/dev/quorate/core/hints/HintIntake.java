@@ -31,9 +31,10 @@ final class HintIntake {
     private static final Duration ASKS_AGAIN = HintPass.LONGEST_PAUSE.plusSeconds(5);
 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
+    private static final Duration LONG_DELIVERY = Duration.ofMinutes(10);
     private static final double BURST_SECONDS = 0.2;
 
-    private record SenderBacklog(long keys, long askedAtNanos) {}
+    private record SenderBacklog(long keys, long bytes, long askedAtNanos) {}
 
     private final HintConfig config;
     private final Clock clock;
@@ -71,7 +72,7 @@ final class HintIntake {
 
     PeerReply.HintCredits grant(NodeId sender, PeerRequest.AskHintCredits asked) {
         rate.look(throttle.pressure());
-        backlogs.put(sender, new SenderBacklog(Math.max(1, asked.keys()), clock.nanos()));
+        backlogs.put(sender, new SenderBacklog(Math.max(1, asked.keys()), asked.bytes(), clock.nanos()));
         accrue();
         expireLeases();
         if (throttle.isStorageBusy()) {
@@ -127,6 +128,12 @@ final class HintIntake {
         }
         backlogs.values().removeIf(backlog -> clock.nanos() - backlog.askedAtNanos >= ASKS_AGAIN.toNanos());
         return backlogs.values().stream().mapToLong(SenderBacklog::keys).sum();
+    }
+
+    boolean isAtLimit() {
+        return announcedKeys() > LONG_DELIVERY.toSeconds() * config.keysPerSecond()
+                || backlogs.values().stream().mapToLong(SenderBacklog::bytes).sum() / LONG_DELIVERY.toSeconds()
+                        > config.bytesPerSecond();
     }
 
     private void expireLeases() {

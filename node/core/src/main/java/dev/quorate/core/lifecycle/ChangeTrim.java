@@ -36,9 +36,11 @@ final class ChangeTrim {
     /** Trimming for size begins this far below the limit, or a sixteenth of it, and ends twice as far below. */
     private static final long LARGEST_SLACK_BYTES = 4 << 20;
 
-    /** Between two pages, unless the log is full. */
+    /** After about a page of entries, unless the log is full. */
     private static final Duration PAUSE = Duration.ofMillis(2);
 
+    private static final int ENTRIES_BETWEEN_PAUSES = 512;
+    private static final Duration EVICTION_SHOWN = Duration.ofMinutes(10);
     private static final long HIGHEST_STAMP = Long.MAX_VALUE - 1;
 
     private final LocalReplica local;
@@ -50,6 +52,8 @@ final class ChangeTrim {
     private long limitBytes = Long.MAX_VALUE;
     // The size of the log when the disk became full.
     private long fullDiskBytes = Long.MAX_VALUE;
+    private int entriesSincePause;
+    private long evictsUntilNanos;
     private boolean running;
     // Runs when the whole log has been removed; null unless that is wanted.
     private @Nullable Runnable whenWiped;
@@ -61,6 +65,7 @@ final class ChangeTrim {
         this.local = local;
         this.node = local.node();
         this.table = local.changes().table();
+        this.evictsUntilNanos = node.clock().nanos();
         this.evicted = node.metrics()
                 .counter("changes_evicted_total", "Entries of the change log removed early for lack of room");
         local.changes().onGrowth(() -> {
@@ -202,8 +207,23 @@ final class ChangeTrim {
                 table.saveTrimmed(batch);
                 node.commitWithoutWaiting(batch);
             }
-            node.loop().after(exceeds(1) ? Duration.ZERO : PAUSE, this::step);
+            node.loop().after(exceeds(1) ? Duration.ZERO : pauseAfter(page), this::step);
         });
+    }
+
+    /** A page of storage has the entries of all loops. If those of the others counted, more loops would not trim more entries. */
+    private Duration pauseAfter(ChangeTable.LogPage page) {
+        entriesSincePause += page.entries().size();
+        if (entriesSincePause < ENTRIES_BETWEEN_PAUSES) {
+            return Duration.ZERO;
+        }
+        entriesSincePause = 0;
+        return PAUSE;
+    }
+
+    /** Whether entries have gone for lack of room within the last minutes. */
+    boolean evicts() {
+        return node.clock().nanos() - evictsUntilNanos < 0;
     }
 
     private WriteBatch removals(int bucketId, ChangeTable.LogPage page, long evictableTo) {
@@ -218,6 +238,7 @@ final class ChangeTrim {
                     break;
                 }
                 evicted.increment();
+                evictsUntilNanos = node.clock().nanos() + EVICTION_SHOWN.toNanos();
             }
             table.remove(batch, entry);
         }

@@ -1,6 +1,5 @@
 package dev.quorate.core.lifecycle;
 
-import dev.quorate.core.lifecycle.Candidates.KeyBatch;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared.KeyDigest;
@@ -8,13 +7,10 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.runtime.BackgroundActivity;
-import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.DueTable;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,14 +19,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes ended keys from all members of this cluster and of the linked ones (rules.md G1 to G9, G12).
+ * Removes ended keys from all members of this cluster and of the linked ones (rules.md G1 to G9, G12, G17).
  *
  * <p>When all have answered the first question, no disk holds a value that these objects superseded. Copies under way were read earlier, so once every
  * floor has passed the rings of that time, every node refuses them. The second question shows that none was stored in between. Only the leader knows of
@@ -60,62 +55,48 @@ final class CollectionRun {
                 Consumer<@Nullable PeerReply> then);
     }
 
-    /** @param positions of the keys to which no member objected */
-    private record VouchedBatch(KeyBatch batch, BitSet positions, List<PeerReply.Vouched> byCluster) {
-        List<Testimony.Moment> moments(int cluster) {
-            return byCluster.get(cluster).testimonies().stream()
-                    .map(Testimony::moment)
-                    .toList();
-        }
-    }
-
     private final NodeContext node;
     private final Duration floorTick;
-    private final BackgroundThrottle throttle;
+    private final CollectionPace pace;
     private final ClusterCalls calls;
+    private final HomeKeys home;
+    private final CollectionCounters counters;
     private final List<Integer> clusters;
     private final List<Integer> links;
-    private final ArrayDeque<KeyBatch> batches;
-    private final ArrayDeque<VouchedBatch> vouched = new ArrayDeque<>();
+    private final VouchedPortions vouched;
     private final SortedSet<Integer> inTheWay = new TreeSet<>();
     // By position in clusters. Each is 0 until it is read from the voters after the first question: a copy may have
     // been read under any ring before that (rules.md G8).
     private final long[] ringsToPass;
-    // The answers for the spans of the next batches, and for that of the present one.
-    private final ArrayDeque<Map<NodeId, PeerReply>> emptyAhead = new ArrayDeque<>();
-    private Map<NodeId, PeerReply> empty = new TreeMap<>();
     private Runnable done = () -> {};
+    // Whether batches wait for their second question that need the linked clusters, and that do not.
+    private boolean withLinks;
+    private boolean withoutLinks;
+    private boolean interrupted;
+    private boolean hasCollected;
     private int repetitions;
-    private int postponed;
     private int oldestLeftSeconds = DueTable.NEVER;
 
     CollectionRun(
             LocalReplica local,
             int ownCluster,
-            BackgroundThrottle throttle,
+            CollectionPace pace,
             ClusterCalls calls,
-            Candidates candidates) {
+            HomeKeys home,
+            CollectionCounters counters) {
         this.node = local.node();
         this.floorTick = local.lifetimes().config().floorTick();
-        this.throttle = throttle;
+        this.pace = pace;
         this.calls = calls;
+        this.home = home;
+        this.counters = counters;
         this.links = MemberPoll.linksOf(node.ring().state());
         this.clusters = Stream.concat(Stream.of(ownCluster), links.stream()).toList();
-        this.batches = new ArrayDeque<>(candidates.batches());
+        this.vouched = new VouchedPortions(node, counters, this::postpone);
         this.ringsToPass = new long[clusters.size()];
     }
 
-    /** Keys that wait for the next run. */
-    int postponed() {
-        return postponed;
-    }
-
-    /** How often it has asked a second question again. */
-    int repetitions() {
-        return repetitions;
-    }
-
-    /** When the oldest of them ended, or an earlier time; {@link DueTable#NEVER} if there is none. */
+    /** When the oldest key ended that waits for the next run, or an earlier time; {@link DueTable#NEVER} if there is none. */
     int oldestLeftSeconds() {
         return oldestLeftSeconds;
     }
@@ -125,57 +106,85 @@ final class CollectionRun {
         return inTheWay;
     }
 
-    void run(Runnable then) {
+    /** Whether it has left keys because an answer was missing, or a floor did not rise. */
+    boolean wasInterrupted() {
+        return interrupted;
+    }
+
+    boolean hasCollected() {
+        return hasCollected;
+    }
+
+    boolean takesMore() {
+        return !interrupted && vouched.hasRoom();
+    }
+
+    /** Asks the first question for one more portion. */
+    void add(List<KeyBatch> portion, Runnable then) {
+        askFirst(portion, new FirstQuestion(), then);
+    }
+
+    /** Waits for the floors, asks the second question for all portions, and removes their keys. */
+    void finish(Runnable then) {
         done = then;
-        askFirst();
+        watchFloors(0);
     }
 
-    private void askFirst() {
-        if (batches.isEmpty()) {
-            watchFloors(0);
-        } else {
-            askForSpans(batches, batch -> batch.span(List.of()), () -> askFirst(batches.remove()));
-        }
-    }
-
-    /** Finds the members that need not receive the keys of the first of these batches. One message to each member also serves the following batches. */
-    private <B> void askForSpans(Collection<B> upcoming, Function<B, SpanPoll.Question> question, Runnable then) {
-        if (!emptyAhead.isEmpty()) {
-            empty = emptyAhead.remove();
-            then.run();
-            return;
-        }
-        List<SpanPoll.Question> questions = upcoming.stream()
-                .limit(PeerRequest.VouchForSpans.MAX_SPANS)
-                .map(question)
-                .toList();
-        calls.askForSpans(questions, answers -> {
-            emptyAhead.addAll(answers);
-            askForSpans(upcoming, question, then);
-        });
-    }
-
-    private void askFirst(KeyBatch batch) {
-        PeerRequest.Vouch question = new PeerRequest.Vouch(batch.keys(batch.all()), List.of());
-        ask(clustersOf(batch), cluster -> question, PeerReply.Vouched.class, answers -> {
-            if (answers == null || !areAllAsked(answers)) {
-                postpone(batch, batch.size());
-                batches.forEach(rest -> postpone(rest, rest.size()));
-                // An answer from before the floor has risen must not count as a second one.
-                emptyAhead.clear();
-                // A member may only be restarting, so the run goes on with the batches that all have answered.
-                watchFloors(0);
+    private void askFirst(List<KeyBatch> batches, FirstQuestion question, Runnable then) {
+        new Waves<>(node.clock(), pace, calls, question).run(batches, (unanswered, unasked) -> {
+            if (unanswered.isEmpty()) {
+                vouched.add(question.answered, then);
                 return;
             }
-            BitSet positions = batch.all();
-            answers.forEach(
-                    answer -> answer.testimonies().forEach(testimony -> positions.andNot(testimony.objecting())));
-            postpone(batch, batch.size() - positions.cardinality());
-            if (!positions.isEmpty()) {
-                vouched.add(new VouchedBatch(batch, positions, answers));
+            // A member may only be restarting, so the run goes on with the batches that all have answered.
+            interrupted = true;
+            unanswered.forEach(batch -> postpone(batch.size(), batch.oldestSeconds()));
+            boolean onlyLinksFailed = unanswered.stream().allMatch(this::needsLinks);
+            List<KeyBatch> rest = new ArrayList<>();
+            for (KeyBatch batch : unasked) {
+                if (onlyLinksFailed && !needsLinks(batch)) {
+                    rest.add(batch);
+                } else {
+                    postpone(batch.size(), batch.oldestSeconds());
+                }
             }
-            throttle.after(BackgroundActivity.COLLECTION, batch.size(), 0, this::askFirst);
+            askFirst(rest, question, then);
         });
+    }
+
+    private final class FirstQuestion implements Waves.BatchStep<KeyBatch> {
+        final List<VouchedBatch> answered = new ArrayList<>();
+
+        @Override
+        public int keysOf(KeyBatch batch) {
+            return batch.size();
+        }
+
+        @Override
+        public SpanPoll.Question spanOf(KeyBatch batch) {
+            return batch.span(List.of());
+        }
+
+        @Override
+        public void take(KeyBatch gathered, Map<NodeId, PeerReply> empty, Consumer<Boolean> then) {
+            KeyBatch batch = gathered.sorted();
+            PeerRequest.Vouch question = new PeerRequest.Vouch(batch.keys(batch.all()), List.of());
+            ask(needsLinks(batch), empty, cluster -> question, PeerReply.Vouched.class, answers -> {
+                if (answers == null || !areAllAsked(answers)) {
+                    then.accept(false);
+                    return;
+                }
+                VouchedBatch first = new VouchedBatch(batch, answers);
+                int agreed = first.positions().cardinality();
+                postpone(batch.size() - agreed, batch.oldestSeconds());
+                if (agreed > 0) {
+                    answered.add(first);
+                    withLinks |= needsLinks(batch);
+                    withoutLinks |= !needsLinks(batch);
+                }
+                then.accept(true);
+            });
+        }
     }
 
     /** A cluster that is not asked could bring an old value back through one that is (rules.md L10). */
@@ -190,54 +199,81 @@ final class CollectionRun {
     }
 
     private void watchFloors(int looks) {
-        if (vouched.isEmpty() || looks == MAX_FLOOR_LOOKS) {
-            giveUp();
+        if (vouched.isEmpty()) {
+            end();
             return;
         }
-        ask(
-                vouched.stream().mapToInt(each -> clustersOf(each.batch)).max().orElseThrow(),
-                cluster -> new PeerRequest.RaiseFloor(ringsToPass[cluster]),
-                PeerReply.FloorWatched.class,
-                answers -> {
-                    for (int i = 0; answers != null && i < answers.size(); i++) {
-                        ringsToPass[i] = answers.get(i).above();
-                    }
-                    boolean passed =
-                            answers != null && answers.stream().allMatch(answer -> answer.floor() > answer.above());
-                    // Also after it has passed, so that all members have that ring.
-                    node.timers().after(floorTick, passed ? this::askAgain : () -> watchFloors(looks + 1));
-                });
+        if (looks == MAX_FLOOR_LOOKS) {
+            giveUp(List.of(), () -> watchFloors(0));
+            return;
+        }
+        IntFunction<PeerRequest.OfCollection> raise = cluster -> new PeerRequest.RaiseFloor(ringsToPass[cluster]);
+        ask(withLinks, new TreeMap<>(), raise, PeerReply.FloorWatched.class, answers -> {
+            boolean passed = answers != null;
+            for (int i = 0; answers != null && i < answers.size(); i++) {
+                ringsToPass[i] = answers.get(i).above();
+                boolean risen = answers.get(i).floor() > ringsToPass[i];
+                passed &= risen;
+                if (!risen && looks + 1 == MAX_FLOOR_LOOKS) {
+                    inTheWay.add(clusters.get(i));
+                }
+            }
+            // Also after it has passed, so that all members have that ring.
+            node.timers().after(floorTick, passed ? this::nextPortion : () -> watchFloors(looks + 1));
+        });
+    }
+
+    private void nextPortion() {
+        if (vouched.isEmpty()) {
+            end();
+        } else {
+            vouched.take(this::askAgain);
+        }
     }
 
     /** Between the first question and the rise of the floor, an old value may have moved to a member that had answered (rules.md G2). */
-    private void askAgain() {
-        VouchedBatch first = vouched.peek();
-        if (first == null) {
-            done.run();
-            return;
+    private void askAgain(List<VouchedBatch> batches) {
+        List<VouchedBatch> possible = new ArrayList<>();
+        for (VouchedBatch first : batches) {
+            if (withLinks || !needsLinks(first.batch())) {
+                possible.add(first);
+            } else {
+                postponeWhole(first);
+            }
         }
-        askForSpans(vouched, each -> each.batch.span(each.moments(0)), () -> askAgain(first));
+        new Waves<>(node.clock(), pace, calls, new SecondQuestion()).run(possible, (unanswered, unasked) -> {
+            if (unanswered.isEmpty()) {
+                nextPortion();
+            } else {
+                repeatLater(Stream.concat(unanswered.stream(), unasked.stream()).toList());
+            }
+        });
     }
 
-    private void askAgain(VouchedBatch first) {
-        List<KeyDigest> keys = first.batch.keys(first.batch.all());
-        IntFunction<PeerRequest.OfCollection> question = cluster -> new PeerRequest.Vouch(keys, first.moments(cluster));
-        ask(clustersOf(first.batch), question, PeerReply.Vouched.class, answers -> {
-            if (answers == null || !haveFloorsPassed(answers)) {
-                repeatLater();
-                return;
-            }
-            if (!areAllAsked(answers)) {
-                giveUp();
-                return;
-            }
-            BitSet confirmed = (BitSet) first.positions.clone();
-            for (int i = 0; i < answers.size(); i++) {
-                confirm(confirmed, first.byCluster.get(i), answers.get(i));
-            }
-            clusters.subList(0, answers.size()).forEach(inTheWay::remove);
-            collect(confirmed);
-        });
+    private final class SecondQuestion implements Waves.BatchStep<VouchedBatch> {
+        @Override
+        public int keysOf(VouchedBatch first) {
+            return first.batch().size();
+        }
+
+        @Override
+        public SpanPoll.Question spanOf(VouchedBatch first) {
+            return first.batch().span(first.moments(0));
+        }
+
+        @Override
+        public void take(VouchedBatch first, Map<NodeId, PeerReply> empty, Consumer<Boolean> then) {
+            List<KeyDigest> keys = first.batch().keys(first.batch().all());
+            IntFunction<PeerRequest.OfCollection> question =
+                    cluster -> new PeerRequest.Vouch(keys, first.moments(cluster));
+            ask(needsLinks(first.batch()), empty, question, PeerReply.Vouched.class, answers -> {
+                if (answers == null || !haveFloorsPassed(answers)) {
+                    then.accept(false);
+                } else {
+                    collect(first, confirmed(first, answers), empty, () -> then.accept(true));
+                }
+            });
+        }
     }
 
     private boolean haveFloorsPassed(List<PeerReply.Vouched> answers) {
@@ -245,14 +281,32 @@ final class CollectionRun {
     }
 
     /** A member is away, or has only just returned and lacks the latest ring. The first answers stay valid however long ago they were given. */
-    private void repeatLater() {
-        emptyAhead.clear();
+    private void repeatLater(List<VouchedBatch> rest) {
         if (repetitions < MAX_REPETITIONS) {
             repetitions++;
-            node.timers().after(floorTick, this::askAgain);
+            counters.repeated().increment();
+            node.timers().after(floorTick, () -> askAgain(rest));
         } else {
-            giveUp();
+            giveUp(rest, () -> askAgain(rest));
         }
+    }
+
+    /** The positions of the keys that may be removed after these second answers. */
+    private BitSet confirmed(VouchedBatch first, List<PeerReply.Vouched> answers) {
+        // This ring has the floor, so it shows each bucket that a link could carry before the floor rose (rules.md
+        // G17).
+        boolean mayHaveLeft = !first.batch().concernsLinks()
+                && !home.areStillAtHome(node.ring().state().buckets());
+        if (mayHaveLeft || !areAllAsked(answers)) {
+            interrupted = true;
+            return new BitSet();
+        }
+        BitSet confirmed = first.positions();
+        for (int i = 0; i < answers.size(); i++) {
+            confirm(confirmed, first.byCluster().get(i), answers.get(i));
+        }
+        clusters.subList(0, answers.size()).forEach(inTheWay::remove);
+        return confirmed;
     }
 
     /** Clears the positions of the keys for which a cluster does not repeat its first answer. */
@@ -283,29 +337,31 @@ final class CollectionRun {
                 .toList();
     }
 
-    private void collect(BitSet confirmed) {
-        VouchedBatch first = vouched.remove();
-        postpone(first.batch, first.positions.cardinality() - confirmed.cardinality());
-        Runnable next = () -> throttle.after(
-                BackgroundActivity.COLLECTION, first.batch.size() + confirmed.cardinality(), 0, this::askAgain);
+    private void collect(VouchedBatch first, BitSet confirmed, Map<NodeId, PeerReply> empty, Runnable then) {
+        postpone(
+                first.positions().cardinality() - confirmed.cardinality(),
+                first.batch().oldestSeconds());
         if (confirmed.isEmpty()) {
-            next.run();
+            then.run();
         } else {
-            PeerRequest.Collect request = new PeerRequest.Collect(first.batch.keys(confirmed));
-            ask(clustersOf(first.batch), cluster -> request, PeerReply.Pong.class, answers -> next.run());
+            hasCollected = true;
+            PeerRequest.Collect request = new PeerRequest.Collect(first.batch().keys(confirmed));
+            ask(needsLinks(first.batch()), empty, cluster -> request, PeerReply.Pong.class, answers -> then.run());
         }
     }
 
-    private int clustersOf(KeyBatch batch) {
-        return batch.concernsLinks() ? clusters.size() : 1;
+    private boolean needsLinks(KeyBatch batch) {
+        return batch.concernsLinks() && clusters.size() > 1;
     }
 
-    /** Asks the first so many {@link #clusters}. {@code then} receives their answers in that order; null if one is missing. */
+    /** Asks all {@link #clusters}, or only this one. {@code then} receives their answers in that order; null if one is missing. */
     private <R extends PeerReply> void ask(
-            int asked,
+            boolean linksToo,
+            Map<NodeId, PeerReply> empty,
             IntFunction<PeerRequest.OfCollection> step,
             Class<R> expected,
             Consumer<@Nullable List<R>> then) {
+        int asked = linksToo ? clusters.size() : 1;
         SortedMap<Integer, Optional<R>> answers = new TreeMap<>();
         for (int i = 0; i < asked; i++) {
             int position = i;
@@ -325,16 +381,31 @@ final class CollectionRun {
         }
     }
 
-    private void giveUp() {
-        vouched.forEach(each -> postpone(each.batch, each.positions.cardinality()));
-        vouched.clear();
+    /** A linked cluster may be at fault, so the batches that need none get another try alone. */
+    private void giveUp(List<VouchedBatch> taken, Runnable tryAlone) {
+        interrupted = true;
+        if (withLinks && withoutLinks) {
+            withLinks = false;
+            tryAlone.run();
+        } else {
+            taken.forEach(this::postponeWhole);
+            end();
+        }
+    }
+
+    private void end() {
+        vouched.close();
         done.run();
     }
 
-    private void postpone(KeyBatch batch, int keys) {
+    private void postponeWhole(VouchedBatch first) {
+        postpone(first.positions().cardinality(), first.batch().oldestSeconds());
+    }
+
+    private void postpone(int keys, int oldestSeconds) {
         if (keys > 0) {
-            postponed += keys;
-            oldestLeftSeconds = Math.min(oldestLeftSeconds, batch.oldestSeconds());
+            counters.postponed().add(keys);
+            oldestLeftSeconds = Math.min(oldestLeftSeconds, oldestSeconds);
         }
     }
 }

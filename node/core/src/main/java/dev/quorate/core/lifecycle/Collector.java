@@ -1,5 +1,7 @@
 package dev.quorate.core.lifecycle;
 
+import dev.quorate.core.lifecycle.CollectionPace.Demand;
+import dev.quorate.core.lifecycle.WalkHistory.WalkScope;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
@@ -12,10 +14,7 @@ import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
-import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.runtime.ScanRates;
-import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ShardEntries;
 import java.time.Duration;
 import java.util.Comparator;
@@ -31,25 +30,31 @@ import org.jspecify.annotations.Nullable;
 public final class Collector {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-    /** After a run that a linked cluster held up, which this node cannot foresee. */
-    private static final int WALKS_WITHOUT_A_RUN = 5;
+    /** After a run that a linked cluster held up, which this node cannot foresee, the links are not asked for so many intervals. */
+    private static final int INTERVALS_WITHOUT_LINKS = 6;
 
     /**
-     * @param overdueSeconds for how long the oldest key has been due that the latest walk or run left behind; 0 if there is none
+     * @param overdueSeconds for how long the oldest key has been due that the latest walk or run left behind or did not reach; 0 if there is none
      * @param nodes the members that this node does not reach
      * @param links the names of those that are not open, or held the latest run up
+     * @param bytesForLinks about so many bytes of this node's records wait for those links
+     * @param behind whether more keys were due than the latest run could take
      */
-    public record CollectionStatus(long overdueSeconds, List<NodeId> nodes, List<String> links) {
-        /** That of a node is that of the shard which has waited longest. */
+    public record CollectionStatus(
+            long overdueSeconds, List<NodeId> nodes, List<String> links, long bytesForLinks, boolean behind) {
+        /** That of a node has the obstacles of the shard which has waited longest. */
         public static CollectionStatus sum(List<CollectionStatus> shards) {
-            return shards.stream()
+            CollectionStatus longest = shards.stream()
                     .max(Comparator.comparingLong(CollectionStatus::overdueSeconds))
                     .orElseThrow();
+            return new CollectionStatus(
+                    longest.overdueSeconds,
+                    longest.nodes,
+                    longest.links,
+                    shards.stream().mapToLong(CollectionStatus::bytesForLinks).sum(),
+                    shards.stream().anyMatch(CollectionStatus::behind));
         }
     }
-
-    /** A busy node keeps this share of the rates. If it stopped, its disk would fill. */
-    private static final double MINIMUM_SHARE = 0.25;
 
     private final LocalReplica local;
     private final NodeContext node;
@@ -60,15 +65,11 @@ public final class Collector {
     private final RemovalHistory history;
     private final Vouching vouching;
     private final MemberPoll members;
-    private final BackgroundThrottle throttle;
-    private final ScanRates rates;
+    private final CollectionPace pace;
     private final Sweep sweep;
-    private final Metrics.Counter postponed;
-    private final Metrics.Counter repeated;
-    private DueTable.@Nullable Reminder walked;
-    private int oldestLeftSeconds = DueTable.NEVER;
-    private int walksUntilNextRun;
-    private boolean behind;
+    private final CollectionCounters counters;
+    private final WalkHistory walks;
+    private long asksLinksFromNanos;
     private SortedSet<Integer> inTheWay = new TreeSet<>();
 
     /** @param own this shard, as peers reach it */
@@ -88,16 +89,25 @@ public final class Collector {
         this.history = new RemovalHistory(local);
         this.vouching = new Vouching(local, folding, history);
         this.members = new MemberPoll(local, own);
-        this.throttle = throttle;
-        this.rates = rates;
-        limit(BackgroundActivity.SWEEP, MINIMUM_SHARE);
+        this.pace = new CollectionPace(throttle, rates, local.range());
+        throttle.limit(
+                BackgroundActivity.SWEEP,
+                SweepPace.upTo(local.range().share(rates.sweepKeysPerSecond())),
+                SweepPace.upTo(local.range().share(rates.sweepBytesPerSecond())));
         this.sweep = new Sweep(local, vouching, throttle);
-        this.postponed =
-                node.metrics().counter("tombstones_postponed_total", "Keys that a collection left for the next one");
-        this.repeated = node.metrics()
-                .counter(
-                        "tombstones_questions_repeated_total",
-                        "Questions of collections repeated because a member was away");
+        this.counters = CollectionCounters.of(node.metrics());
+        this.walks = new WalkHistory(config.takeOver());
+        this.asksLinksFromNanos = node.clock().nanos();
+        node.metrics()
+                .gauge(
+                        "tombstones_behind",
+                        "1 while more keys are due than a collection can take",
+                        () -> pace.isBehind() ? 1 : 0);
+        node.metrics()
+                .gauge(
+                        "tombstones_waiting_for_links_bytes",
+                        "Ended records that wait for a linked cluster",
+                        walks::bytesForLinks);
         node.metrics()
                 .gauge(
                         "tombstones_waiting_seconds",
@@ -138,7 +148,7 @@ public final class Collector {
         } else if (request instanceof PeerRequest.VouchForSpans spans) {
             vouching.vouch(spans, answer);
         } else if (request instanceof PeerRequest.Collect collect) {
-            vouching.collect(collect, answer);
+            pace.beforeWriting(() -> vouching.collect(collect, answer));
         } else {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
         }
@@ -148,59 +158,87 @@ public final class Collector {
         node.timers().after(config.interval(), this::walk);
     }
 
-    /** While no run can succeed, a walk continues where the last one ended: what waits may grow for weeks, and is not read again and again. */
     private void walk() {
         if (!node.time().isAgreed()) {
             walkLater();
             return;
         }
-        boolean backsOff = walksUntilNextRun > 0;
-        walksUntilNextRun = Math.max(0, walksUntilNextRun - 1);
-        boolean gathers = !backsOff
-                && !node.ring().state().paused()
-                && unreachable().isEmpty()
-                && MemberPoll.linksOf(node.ring().state()).stream().allMatch(links::isOpen);
-        limitCollection();
-        DueWalk walk = new DueWalk(local, vouching, folding, throttle, gathers, gathers ? null : walked);
-        walk.run(() -> {
-            walked = walk.position();
-            behind = walk.isFull();
-            if (walk.candidates().size() == 0) {
-                oldestLeftSeconds = Math.min(gathers ? DueTable.NEVER : oldestLeftSeconds, walk.oldestLeftSeconds());
-                if (!backsOff) {
-                    inTheWay.clear();
-                }
-                walkLater();
-                return;
+        int ripeSeconds =
+                (int) Math.max(0, local.nowSeconds() - config.ripening().toSeconds());
+        DueWalk walk = new DueWalk(local, vouching, folding, pace, walks.next(scope(), ripeSeconds));
+        walk.gather(portion -> {
+            if (portion.isEmpty()) {
+                walked(walk, new TreeSet<>(), walk.hasRemindersAhead());
+                walkAgain(pace.isBehind());
+            } else {
+                extend(new CollectionRun(local, ownCluster, pace, new Calls(), walk.home(), counters), walk, portion);
             }
-            limitCollection();
-            CollectionRun run = new CollectionRun(local, ownCluster, throttle, new Calls(), walk.candidates());
-            run.run(() -> {
-                postponed.add(run.postponed());
-                repeated.add(run.repetitions());
-                oldestLeftSeconds = Math.min(run.oldestLeftSeconds(), walk.oldestLeftSeconds());
-                inTheWay = run.inTheWay();
-                boolean heldUpByALink = inTheWay.stream().anyMatch(cluster -> cluster != ownCluster);
-                walksUntilNextRun = heldUpByALink ? WALKS_WITHOUT_A_RUN : 0;
-                behind &= run.postponed() < walk.candidates().size();
-                if (behind) {
-                    walk();
-                } else {
-                    walkLater();
-                }
-            });
         });
     }
 
-    /** A collection that has fallen behind keeps its full rate, since the clients that keep the node busy are those that delete. */
-    private void limitCollection() {
-        limit(BackgroundActivity.COLLECTION, behind ? 1 : MINIMUM_SHARE);
+    private WalkScope scope() {
+        if (node.ring().state().paused() || !unreachable().isEmpty()) {
+            return WalkScope.NONE;
+        }
+        return !backsOff() && MemberPoll.linksOf(node.ring().state()).stream().allMatch(links::isOpen)
+                ? WalkScope.ALL
+                : WalkScope.HOME;
     }
 
-    private void limit(BackgroundActivity activity, double minimumShare) {
-        int keys = local.range().share(rates.sweepKeysPerSecond());
-        double bytes = (double) local.range().share(rates.sweepBytesPerSecond());
-        throttle.limit(activity, new RateRange(minimumShare * keys, keys), new RateRange(minimumShare * bytes, bytes));
+    private boolean backsOff() {
+        return node.clock().nanos() - asksLinksFromNanos < 0;
+    }
+
+    private void extend(CollectionRun run, DueWalk walk, List<KeyBatch> portion) {
+        run.add(portion, () -> {
+            if (run.takesMore() && !walk.hasEnded()) {
+                walk.gather(next -> extend(run, walk, next));
+            } else {
+                finish(run, walk);
+            }
+        });
+    }
+
+    private void finish(CollectionRun run, DueWalk walk) {
+        // A run that was interrupted shows neither that this node is behind nor that it has caught up.
+        boolean behind = walk.hasRemindersAhead() && (pace.isBehind() || !run.wasInterrupted());
+        if (behind) {
+            pace.follow(Demand.BEHIND);
+            walks.postponed(walk.result().oldestLeftSeconds());
+        }
+        run.finish(() -> {
+            walked(walk, run.inTheWay(), behind);
+            walks.postponed(run.oldestLeftSeconds());
+            if (walk.plan().scope() == WalkScope.HOME) {
+                walks.leftAtHome(run.oldestLeftSeconds(), run.wasInterrupted());
+            }
+            walkAgain(behind && run.hasCollected());
+        });
+    }
+
+    private void walked(DueWalk walk, SortedSet<Integer> obstacles, boolean behind) {
+        walks.walked(walk.plan(), walk.result());
+        pace.follow(behind ? Demand.BEHIND : walk.isLong() ? Demand.HIGH : Demand.LOW);
+        if (walk.plan().scope() == WalkScope.ALL) {
+            inTheWay = obstacles;
+            if (obstacles.stream().anyMatch(cluster -> cluster != ownCluster)) {
+                asksLinksFromNanos = node.clock().nanos()
+                        + INTERVALS_WITHOUT_LINKS * config.interval().toNanos();
+            } else {
+                walks.linksHaveAnswered();
+            }
+        } else if (!backsOff() && scope() != WalkScope.ALL) {
+            // No run will soon show whether they still are.
+            inTheWay.clear();
+        }
+    }
+
+    private void walkAgain(boolean atOnce) {
+        if (atOnce) {
+            walk();
+        } else {
+            walkLater();
+        }
     }
 
     private final class Calls implements CollectionRun.ClusterCalls {
@@ -230,7 +268,7 @@ public final class Collector {
     }
 
     private long overdueSeconds() {
-        return Math.max(0, local.nowSeconds() - config.ripening().toSeconds() - oldestLeftSeconds);
+        return Math.max(0, local.nowSeconds() - config.ripening().toSeconds() - walks.oldestLeftSeconds());
     }
 
     public CollectionStatus status() {
@@ -238,6 +276,6 @@ public final class Collector {
                 .filter(link -> !links.isOpen(link.number()) || inTheWay.contains(link.number()))
                 .map(ClusterLink::name)
                 .toList();
-        return new CollectionStatus(overdueSeconds(), unreachable(), names);
+        return new CollectionStatus(overdueSeconds(), unreachable(), names, walks.bytesForLinks(), pace.isBehind());
     }
 }

@@ -1,5 +1,9 @@
 package dev.quorate.core.lifecycle;
 
+import dev.quorate.core.lifecycle.WalkHistory.WalkPlan;
+import dev.quorate.core.lifecycle.WalkHistory.WalkResult;
+import dev.quorate.core.lifecycle.WalkHistory.WalkScope;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared.KeyDigest;
@@ -7,16 +11,13 @@ import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.runtime.BackgroundActivity;
-import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
-import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.StoredRecord;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,129 +25,185 @@ import org.jspecify.annotations.Nullable;
  * ended keys and the counters to fold for which it leads. Confined to the event loop.
  */
 final class DueWalk {
-    /** Of a node: with runs of up to ten minutes, enough for 2500 deletes a second. */
-    private static final int MAX_KEYS = 1_500_000;
-
     /** After an outage all owners may lead for all keys. If each took the oldest, they would do the same work. */
-    private static final int MAX_KEYS_OF_OTHERS = MAX_KEYS / 10;
+    private static final int MAX_KEYS_OF_OTHERS = 150_000;
+
+    /** Leaders collect the oldest keys first. Once so many of theirs are still there, a second look at the younger ones would be in vain too. */
+    private static final int MAX_VAIN_LOOKS = 256;
 
     private final LocalReplica local;
     private final NodeContext node;
     private final Lifetimes lifetimes;
     private final Vouching vouching;
     private final Folding folding;
-    private final BackgroundThrottle throttle;
-    private final boolean gathers;
-    private final int ripeSeconds;
+    private final CollectionPace pace;
+    private final WalkPlan plan;
+    private final HomeKeys home;
     private final Candidates candidates;
+    private final int portionKeys;
+    private final long deadlineNanos;
     private DueTable.@Nullable Reminder position;
+    private boolean complete;
+    private boolean unreadable;
+    private long lookUps;
+    // Keys that it has gathered, and reminders that it has dropped or moved.
+    private long handled;
     private int keysOfOthers;
+    private long vainLooks;
     private boolean askedForFloor;
     private int oldestLeftSeconds = DueTable.NEVER;
+    private int oldestOpenSeconds = DueTable.NEVER;
+    private int oldestRefusedSeconds = DueTable.NEVER;
+    private long bytesForLinks;
 
-    /**
-     * @param gathers false if no run can succeed now
-     * @param after where an earlier walk has ended; null to begin with the oldest
-     */
-    DueWalk(
-            LocalReplica local,
-            Vouching vouching,
-            Folding folding,
-            BackgroundThrottle throttle,
-            boolean gathers,
-            DueTable.@Nullable Reminder after) {
+    DueWalk(LocalReplica local, Vouching vouching, Folding folding, CollectionPace pace, WalkPlan plan) {
         this.local = local;
         this.node = local.node();
         this.lifetimes = local.lifetimes();
         this.vouching = vouching;
         this.folding = folding;
-        this.throttle = throttle;
-        this.gathers = gathers;
+        this.pace = pace;
+        this.plan = plan;
+        this.home = new HomeKeys(node.ring().state().buckets());
         this.candidates = new Candidates(node.table().log2Slots());
-        this.position = after;
-        this.ripeSeconds = (int) Math.max(
-                0, lifetimes.nowSeconds() - lifetimes.config().ripening().toSeconds());
+        this.portionKeys = local.range().share(lifetimes.config().portionKeys());
+        this.deadlineNanos =
+                node.clock().nanos() + lifetimes.config().longestWalk().toNanos();
+        this.position = plan.fromSeconds() == 0 ? null : new DueTable.Reminder(plan.fromSeconds() - 1, KeyHash.HIGHEST);
+        this.complete = plan.fromSeconds() >= plan.ripeSeconds();
     }
 
-    Candidates candidates() {
-        return candidates;
+    WalkPlan plan() {
+        return plan;
     }
 
-    /** Whether it has gathered as many keys as one run takes, so that more may be waiting. */
-    boolean isFull() {
-        return candidates.size() >= local.range().share(MAX_KEYS);
+    HomeKeys home() {
+        return home;
     }
 
-    /** The last reminder that it met. */
-    DueTable.@Nullable Reminder position() {
-        return position;
+    /** Its time ends only after a portion, so that the reminders which it passes over cannot keep every walk from the others. */
+    boolean hasEnded() {
+        return complete || unreadable || handled >= portionKeys && node.clock().nanos() - deadlineNanos >= 0;
     }
 
-    /** When the oldest key ended for which this node should lead, and which it did not gather; {@link DueTable#NEVER} if there is none. */
-    int oldestLeftSeconds() {
-        return oldestLeftSeconds;
+    boolean hasRemindersAhead() {
+        return !complete && !unreadable;
     }
 
-    void run(Runnable done) {
-        if (position != null && position.seconds() >= ripeSeconds) {
-            // The clock was set back.
-            done.run();
-            return;
+    boolean isLong() {
+        return lookUps >= portionKeys;
+    }
+
+    WalkResult result() {
+        int stopped = Math.max(plan.fromSeconds(), position == null ? 0 : position.seconds());
+        int reached = complete ? plan.ripeSeconds() : stopped;
+        int oldest = complete || stopped == 0 ? oldestLeftSeconds : Math.min(oldestLeftSeconds, stopped);
+        if (plan.scope() == WalkScope.NONE) {
+            // No later walk of this scope would go back to the removals that storage has refused.
+            reached = Math.min(reached, oldestRefusedSeconds);
         }
-        Watched.whenComplete(local.records().due().page(position, ripeSeconds), node.loop(), (page, failure) -> {
-            if (page == null) {
-                done.run();
-                return;
-            }
-            List<DueTable.Reminder> reminders = page.reminders();
-            RecordWalk.over(
-                    local,
-                    reminders.stream().map(DueTable.Reminder::hash).toList(),
-                    (index, lookup) -> meet(reminders.get(index), lookup),
-                    () -> {
-                        if (page.last() != null || !reminders.isEmpty()) {
-                            position = page.last() != null ? page.last() : reminders.get(reminders.size() - 1);
-                        }
-                        if (page.last() == null || isFull()) {
-                            done.run();
-                        } else {
-                            throttle.after(BackgroundActivity.COLLECTION, reminders.size(), 0, () -> run(done));
-                        }
-                    });
-        });
+        return new WalkResult(reached, oldest, oldestOpenSeconds, bytesForLinks);
+    }
+
+    /** Walks on until it has a portion or {@link #hasEnded}. */
+    void gather(Consumer<List<KeyBatch>> then) {
+        if (hasEnded() || candidates.size() >= portionKeys) {
+            then.accept(candidates.take());
+        } else {
+            pace.beforeWriting(() -> readPage(() -> gather(then)));
+        }
+    }
+
+    private void readPage(Runnable next) {
+        long beganNanos = node.clock().nanos();
+        Watched.whenComplete(
+                local.records().due().page(position, plan.ripeSeconds(), portionKeys), node.loop(), (page, failure) -> {
+                    if (page == null) {
+                        unreadable = true;
+                        next.run();
+                    } else {
+                        meetAll(
+                                page,
+                                page.last() == null
+                                        ? next
+                                        : () -> pace.after(page.reminders().size(), beganNanos, next));
+                    }
+                });
+    }
+
+    private void meetAll(DueTable.DuePage page, Runnable next) {
+        List<DueTable.Reminder> reminders =
+                page.reminders().stream().filter(this::isWorthALook).toList();
+        position = page.last();
+        complete = position == null;
+        lookUps += reminders.size();
+        if (isLong()) {
+            pace.hurry();
+        }
+        RecordWalk.jointly(
+                local,
+                reminders.stream().map(DueTable.Reminder::hash).toList(),
+                (index, lookup) -> meet(reminders.get(index), lookup),
+                next);
+    }
+
+    private boolean isWorthALook(DueTable.Reminder reminder) {
+        return plan.scope() != WalkScope.ALL
+                || vainLooks < MAX_VAIN_LOOKS
+                || reminder.seconds() >= plan.knownBeforeSeconds()
+                || leads(reminder);
     }
 
     private void meet(DueTable.Reminder reminder, Lookup lookup) {
         if (lookup instanceof Lookup.Damaged) {
+            leaveOpen(reminder);
             return;
         }
         StoredRecord record = lookup instanceof Lookup.Found found ? found.record() : null;
         if (record != null && lifetimes.isForgettable(record.key(), record.object())) {
-            if (vouching.erase(reminder.hash(), record)) {
-                replace(reminder, null);
-            }
+            forget(reminder, record);
         } else if (record != null
-                && lifetimes.endSeconds(record.object()) < ripeSeconds
+                && lifetimes.endSeconds(record.object()) < plan.ripeSeconds()
                 && !isForgottenLater(record)
                 && !lifetimes.isKeptForFeed(record)) {
-            if (takes(reminder)) {
-                candidates.add(
+            if (takes(reminder, record)) {
+                add(
                         reminder,
-                        new KeyDigest(reminder.hash(), local.tree().digest(reminder.hash(), record.object())),
-                        !Ballots.areIn(record.object()));
+                        record,
+                        new KeyDigest(reminder.hash(), local.tree().digest(reminder.hash(), record.object())));
+            } else if (waitsForALink(record) && reminder.seconds() >= plan.knownBeforeSeconds()) {
+                bytesForLinks += record.size();
             }
         } else if (record == null || !folding.isNeeded(record)) {
             replace(reminder, record);
-        } else if (takes(reminder)) {
+        } else if (takes(reminder, record)) {
             gatherForFolding(reminder, record);
         }
+    }
+
+    private void forget(DueTable.Reminder reminder, StoredRecord record) {
+        if (vouching.erase(reminder.hash(), record, reminder.seconds())) {
+            handled++;
+        } else {
+            leaveOpen(reminder);
+            oldestRefusedSeconds = Math.min(oldestRefusedSeconds, reminder.seconds());
+            oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
+        }
+    }
+
+    private void add(DueTable.Reminder reminder, StoredRecord record, KeyDigest key) {
+        handled++;
+        candidates.add(key, reminder.seconds(), !home.contains(record));
     }
 
     private void gatherForFolding(DueTable.Reminder reminder, StoredRecord record) {
         KeyDigest proposal = folding.propose(reminder.hash(), record);
         if (proposal != null) {
-            candidates.add(reminder, proposal, true);
-        } else if (!askedForFloor) {
+            add(reminder, record, proposal);
+            return;
+        }
+        leaveOpen(reminder);
+        if (!askedForFloor) {
             askedForFloor = true;
             local.whole().report(new MoveReport.FloorWanted(node.asOf()), outcome -> {});
         }
@@ -157,21 +214,26 @@ final class DueWalk {
         return bucket != null && bucket.longestLifeSeconds() != 0;
     }
 
-    /** Drops the reminder, and adds the one that the record needs now. */
     private void replace(DueTable.Reminder reminder, @Nullable StoredRecord record) {
         if (node.storage().refusal(Storage.WriteKind.BACKGROUND_DELETE) == null) {
-            WriteBatch batch = new WriteBatch();
-            local.records().due().delete(batch, reminder);
-            if (record != null) {
-                local.records().due().index(batch, reminder.hash(), null, record);
-            }
-            node.commitWithoutWaiting(batch);
+            handled++;
+            local.records().replaceReminder(reminder, record);
+        } else {
+            leaveOpen(reminder);
         }
     }
 
-    /** Whether this node is the slot's first owner with a disk. */
-    private boolean leads(int slot) {
-        for (NodeId owner : node.table().owners(slot)) {
+    private void leaveOpen(DueTable.Reminder reminder) {
+        oldestOpenSeconds = Math.min(oldestOpenSeconds, reminder.seconds());
+    }
+
+    private boolean waitsForALink(StoredRecord record) {
+        return plan.scope() == WalkScope.HOME && !home.contains(record);
+    }
+
+    /** Whether this node is the key's first owner with a disk. */
+    private boolean leads(DueTable.Reminder reminder) {
+        for (NodeId owner : node.table().owners(local.ownership().slot(reminder.hash()))) {
             if (!node.ring().state().isVacant(owner)) {
                 return owner.equals(node.self());
             }
@@ -180,17 +242,22 @@ final class DueWalk {
     }
 
     /** Whether this walk gathers the key. If it should but cannot, it notes how long the key has waited. */
-    private boolean takes(DueTable.Reminder reminder) {
-        boolean own = leads(local.ownership().slot(reminder.hash()));
-        if (!own
-                && reminder.seconds()
-                        >= ripeSeconds - lifetimes.config().takeOver().toSeconds()) {
-            return false;
+    private boolean takes(DueTable.Reminder reminder, StoredRecord record) {
+        boolean possible = plan.scope() != WalkScope.NONE && !waitsForALink(record);
+        boolean own = leads(reminder);
+        if (own
+                || reminder.seconds()
+                        < plan.ripeSeconds() - lifetimes.config().takeOver().toSeconds()) {
+            if (possible && (own || keysOfOthers < local.range().share(MAX_KEYS_OF_OTHERS))) {
+                keysOfOthers += own ? 0 : 1;
+                return true;
+            }
+            oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
         }
-        if (gathers && (own || keysOfOthers++ < local.range().share(MAX_KEYS_OF_OTHERS))) {
-            return true;
+        if (possible) {
+            leaveOpen(reminder);
         }
-        oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
+        vainLooks++;
         return false;
     }
 }

@@ -45,6 +45,11 @@ public final class FeedUpkeep {
         rewind.check();
     }
 
+    /** Whether the log has lately been too small for the retention of its feeds. */
+    public boolean isAtLimit() {
+        return trim.evicts();
+    }
+
     private void beginIfNeeded() {
         if (!ticking && (log.hasFeeds() || log.table().wasUsed())) {
             ticking = true;

@@ -22,10 +22,12 @@ final class RecordWalk {
     private final List<KeyHash> hashes;
     private final RecordVisitor visitor;
     private final Runnable done;
+    private final boolean joint;
     private int begun;
     private int ended;
 
-    private RecordWalk(LocalReplica local, List<KeyHash> hashes, RecordVisitor visitor, Runnable done) {
+    private RecordWalk(LocalReplica local, List<KeyHash> hashes, RecordVisitor visitor, Runnable done, boolean joint) {
+        this.joint = joint;
         this.local = local;
         this.hashes = hashes;
         this.visitor = visitor;
@@ -33,7 +35,12 @@ final class RecordWalk {
     }
 
     static void over(LocalReplica local, List<KeyHash> hashes, RecordVisitor visitor, Runnable done) {
-        new RecordWalk(local, hashes, visitor, done).next();
+        new RecordWalk(local, hashes, visitor, done, false).next();
+    }
+
+    /** The changes of ascending hashes share an entry of the log. The visitor must change a record and its reminders only through the replica's table. */
+    static void jointly(LocalReplica local, List<KeyHash> hashes, RecordVisitor visitor, Runnable done) {
+        new RecordWalk(local, hashes, visitor, done, true).next();
     }
 
     private void next() {
@@ -44,6 +51,14 @@ final class RecordWalk {
         int first = begun;
         int end = Math.min(first + AT_ONCE, hashes.size());
         begun = end;
+        if (joint) {
+            local.records().together(() -> begin(first, end));
+        } else {
+            begin(first, end);
+        }
+    }
+
+    private void begin(int first, int end) {
         for (int i = first; i < end; i++) {
             int index = i;
             if (!local.records().update(hashes.get(index), lookup -> visit(index, lookup))) {

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
@@ -137,7 +138,7 @@ final class Sweep {
     }
 
     private boolean erase(KeyHash hash, StoredRecord record) {
-        boolean erased = vouching.erase(hash, record);
+        boolean erased = vouching.erase(hash, record, DueTable.NEVER);
         if (erased) {
             removed.increment();
         }

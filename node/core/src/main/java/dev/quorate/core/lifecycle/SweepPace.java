@@ -2,13 +2,21 @@ package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.storage.Storage;
 
 /** The size and the price of a page, for the passes that share the rate of {@link BackgroundActivity#SWEEP}. */
 final class SweepPace {
     static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
 
+    /** A busy node keeps this share of the rates. If it stopped, its disk would fill. */
+    private static final double MINIMUM_SHARE = 0.25;
+
     private SweepPace() {}
+
+    static RateRange upTo(long perSecond) {
+        return new RateRange(MINIMUM_SHARE * (double) perSecond, (double) perSecond);
+    }
 
     /** Runs the next step once this page is paid for. */
     static void after(Storage.Page page, BackgroundThrottle throttle, Runnable next) {

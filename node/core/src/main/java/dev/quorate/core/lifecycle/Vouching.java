@@ -11,6 +11,7 @@ import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.EmptyLeaves;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Lookup;
@@ -138,7 +139,7 @@ final class Vouching {
     /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */
     void collect(PeerRequest.Collect request, Consumer<PeerReply> answer) {
         List<KeyHash> hashes = hashes(request.keys());
-        RecordWalk.over(
+        RecordWalk.jointly(
                 local,
                 hashes,
                 (index, lookup) -> {
@@ -153,19 +154,26 @@ final class Vouching {
         Tally.Cut cut = key.cut();
         if (cut != null) {
             folding.fold(key, cut, held);
-        } else if (is(held, key) && erase(key.hash(), held)) {
+        } else if (is(held, key) && erase(key.hash(), held, likelyReminderSeconds(held))) {
             collected.increment();
         }
     }
 
-    /** Removes a record with its hints, also on a full disk. Returns false if storage takes nothing now. */
-    boolean erase(KeyHash hash, StoredRecord held) {
+    /** A value that has expired shows the second of its reminder, which saves a later walk the look-up. A tombstone does not show when it arrived. */
+    private int likelyReminderSeconds(StoredRecord held) {
+        return held.object().isDeleted()
+                ? DueTable.NEVER
+                : (int) Math.min(local.lifetimes().keptUntilSeconds(held), DueTable.NEVER);
+    }
+
+    /** Removes a record with its hints and its reminder of that second, also on a full disk. Returns false if storage takes nothing now. */
+    boolean erase(KeyHash hash, StoredRecord held, int reminderSeconds) {
         if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) != null) {
             return false;
         }
         local.changes().beforeRemovalOf(held);
         // A removal that a crash undoes is made again.
-        var unused = local.records().erase(hash, held);
+        var unused = local.records().erase(hash, held, reminderSeconds);
         return true;
     }
 

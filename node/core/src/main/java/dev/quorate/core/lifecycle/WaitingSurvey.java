@@ -106,7 +106,8 @@ public final class WaitingSurvey {
             result.complete(List.copyOf(found.values()));
             return;
         }
-        CompletionStage<DueTable.DuePage> due = local.records().due().page(null, lifetimes.nowSeconds() + 1);
+        CompletionStage<DueTable.DuePage> due =
+                local.records().due().page(null, lifetimes.nowSeconds() + 1, Integer.MAX_VALUE);
         Watched.whenComplete(due, node.loop(), (page, failure) -> {
             List<KeyHash> hashes = page == null
                     ? List.of()

@@ -9,7 +9,7 @@
  *       {@code DueWalk} on the key's first owner finds it.
  *   <li>A {@code CollectionRun} asks all members and linked clusters, through {@code MemberPoll}, whether they hold
  *       anything else of the key. On each member, {@code Vouching} answers. {@code SpanPoll} first finds the members that
- *       hold nothing near the key, and need not receive it.
+ *       hold nothing near the key, and need not receive it. The answers wait in {@code VouchedPortions}.
  *   <li>{@code FloorKeeper} raises the ring's floor, so that {@code ReplicaSide} refuses copies of the key that were
  *       read earlier and are still on their way.
  *   <li>The run asks again, and each member's {@code RemovalHistory} says whether it may have lost a record meanwhile.

@@ -28,6 +28,7 @@ final class LinkSender {
     private static final int RECORDS_A_ROUND = 512;
     private static final int BACKLOG_A_BUSY_ROUND = 64;
     private static final int MAX_NAMED = 16;
+    private static final double NEARLY_ALL = 0.75;
 
     private final LinkContext context;
     private final NodeContext node;
@@ -87,6 +88,16 @@ final class LinkSender {
         return new LinkStatus.Sending(outbox.lag(), outbox.size(), (long) bytesPerSecond, List.copyOf(named.values()));
     }
 
+    /** Whether writes wait for long although nearly all of the allowed rate is used. */
+    boolean isAtLimit() {
+        return bytesPerSecond >= NEARLY_ALL * (double) allowedBytesPerSecond()
+                && outbox.lagsBy(context.config().longPause());
+    }
+
+    private long allowedBytesPerSecond() {
+        return context.local().range().share(context.config().bytesPerSecond());
+    }
+
     private void wake() {
         if (!scheduled && remote.isOpen() && (isReady(Stage.FRESH, fresh) || isReady(Stage.BACKLOG, backlog))) {
             scheduled = true;
@@ -129,7 +140,7 @@ final class LinkSender {
     }
 
     private void countSent(int bytes) {
-        long allowed = context.local().range().share(context.config().bytesPerSecond());
+        long allowed = allowedBytesPerSecond();
         pausedUntilNanos = Math.max(pausedUntilNanos, node.clock().nanos()) + bytes * 1_000_000_000L / allowed;
         bytesSinceTick += bytes;
         context.counters().sentRecords().increment();

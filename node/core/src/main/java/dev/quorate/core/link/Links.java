@@ -250,4 +250,9 @@ public final class Links {
                 .map(OutgoingLink::status)
                 .toList();
     }
+
+    /** Whether the configured rate keeps any link behind. */
+    public boolean isAtLimit() {
+        return links.values().stream().anyMatch(link -> link.sender.isAtLimit());
+    }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param grace after a bucket's longest life, before nodes forget alone; twice the difference between clocks that is tolerated (rules.md E6)
  * @param unfoldedShares a cluster folds a counter that has more of its shares than this (rules.md N4)
  * @param maxChangeLogBytes of a node's change log; 0 for a twentieth of its storage
+ * @param portionKeys a node gathers so many keys before it asks about them, and has at most three such portions in memory
  */
 public record LifecycleConfig(
         Duration ripening,
@@ -23,7 +24,8 @@ public record LifecycleConfig(
         Duration floorInterval,
         Duration grace,
         int unfoldedShares,
-        long maxChangeLogBytes) {
+        long maxChangeLogBytes,
+        int portionKeys) {
     public static final LifecycleConfig DEFAULTS = new LifecycleConfig(
             Duration.ofMinutes(10),
             Duration.ofMinutes(30),
@@ -40,7 +42,7 @@ public record LifecycleConfig(
                 ripening);
     }
 
-    /** With the usual number of shares. */
+    /** With the usual numbers of shares and keys. */
     public LifecycleConfig(
             Duration ripening,
             Duration takeOver,
@@ -48,17 +50,35 @@ public record LifecycleConfig(
             Duration floorDelay,
             Duration floorInterval,
             Duration grace) {
-        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16, 0);
+        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16, 0, 500_000);
     }
 
     public LifecycleConfig withUnfoldedShares(int most) {
         return new LifecycleConfig(
-                ripening, takeOver, interval, floorDelay, floorInterval, grace, most, maxChangeLogBytes);
+                ripening, takeOver, interval, floorDelay, floorInterval, grace, most, maxChangeLogBytes, portionKeys);
     }
 
     public LifecycleConfig withMaxChangeLogBytes(long most) {
         return new LifecycleConfig(
-                ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most);
+                ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most, portionKeys);
+    }
+
+    public LifecycleConfig withPortionKeys(int most) {
+        return new LifecycleConfig(
+                ripening,
+                takeOver,
+                interval,
+                floorDelay,
+                floorInterval,
+                grace,
+                unfoldedShares,
+                maxChangeLogBytes,
+                most);
+    }
+
+    /** For how long a run gathers keys: six minutes by default. A run that needs all of it works for much longer than it waits for the floor. */
+    public Duration longestWalk() {
+        return floorDelay.multipliedBy(3);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.quorate.core.replica;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
@@ -24,9 +25,11 @@ public final class LinkMarks {
     }
 
     private final ReplicaTable records;
+    private final Keyspace keyspace;
     private List<MarkedKeys> links = List.of();
 
-    LinkMarks(ReplicaTable records) {
+    LinkMarks(ReplicaTable records, Keyspace keyspace) {
+        this.keyspace = keyspace;
         this.records = records;
     }
 
@@ -37,11 +40,17 @@ public final class LinkMarks {
     /** As {@link ReplicaTable#commit}, for the write of a client. */
     public CompletionStage<Storage.Durable> commitMarked(
             KeyHash hash, @Nullable StoredRecord held, StoredRecord record, WriteBatch batch) {
-        if (links.isEmpty()) {
+        if (links.isEmpty() || isLocal(record)) {
             return records.commit(hash, held, record, batch);
         }
         // In one batch, so that no crash keeps a write and loses its mark (rules.md L2).
         return records.commit(hash, held, record, marks(hash, record, batch));
+    }
+
+    /** Its mark would only pile up while a link is down. If the bucket is opened to links, a comparison finds its keys. */
+    private boolean isLocal(StoredRecord record) {
+        Bucket bucket = keyspace.bucketOf(record.key());
+        return bucket != null && bucket.local();
     }
 
     /** This node merges the object of another one into {@code held}. Only writes of clients mark a key, so that nothing can go round (rules.md L7). */

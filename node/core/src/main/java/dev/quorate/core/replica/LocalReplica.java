@@ -106,7 +106,7 @@ public final class LocalReplica {
                 keyspace::orderKeyOf,
                 node.metrics());
         records.afterEachRead(node.time()::renew);
-        this.marks = new LinkMarks(records);
+        this.marks = new LinkMarks(records, keyspace);
         IntSupplier fenceSize = () -> node.table().width()
                 - keyspace.smallestQuorum(node.ring().state().growth())
                 + 1;

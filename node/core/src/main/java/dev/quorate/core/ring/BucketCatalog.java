@@ -6,7 +6,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param dropped ascending; these ids are never used again
  * @param droppedFirstVersion the highest first version of a dropped bucket; 0 if there was none. It is kept from level 8 on
  * @param droppedSeparators by id, of the dropped buckets that had one. Their records stay until the sweep, which needs their hashes (groups.md Q9)
+ * @param alwaysLocal the ids of the buckets that were created local, from level 10 on, and have never been anything else
  */
 public record BucketCatalog(
         List<Bucket> buckets,
         List<Integer> dropped,
         long droppedFirstVersion,
-        SortedMap<Integer, Bytes> droppedSeparators) {
+        SortedMap<Integer, Bytes> droppedSeparators,
+        SortedSet<Integer> alwaysLocal) {
     /** Of a ring that has not taken over the buckets of the configuration yet. */
     public static final BucketCatalog NONE = new BucketCatalog(List.of(), List.of());
 
@@ -35,6 +39,12 @@ public record BucketCatalog(
 
         dropped = dropped.stream().sorted().toList();
         droppedSeparators = Collections.unmodifiableSortedMap(new TreeMap<>(droppedSeparators));
+        // A bucket that is opened to links loses the note for good, whichever change does that (rules.md G16).
+        alwaysLocal = Collections.unmodifiableSortedSet(new TreeSet<>(buckets.stream()
+                .filter(Bucket::local)
+                .map(Bucket::id)
+                .filter(alwaysLocal::contains)
+                .toList()));
         Check.argument(
                 Stream.concat(buckets.stream().map(Bucket::id), dropped.stream())
                                         .distinct()
@@ -45,20 +55,31 @@ public record BucketCatalog(
     }
 
     public BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
-        this(buckets, dropped, 0, new TreeMap<>());
+        this(buckets, dropped, 0, new TreeMap<>(), new TreeSet<>());
     }
 
     /** Other buckets, and the same memory of the dropped ones. */
     public BucketCatalog withBuckets(List<Bucket> others) {
-        return new BucketCatalog(others, dropped, droppedFirstVersion, droppedSeparators);
+        return new BucketCatalog(others, dropped, droppedFirstVersion, droppedSeparators, alwaysLocal);
     }
 
     public BucketCatalog withDroppedFirstVersion(long first) {
-        return new BucketCatalog(buckets, dropped, first, droppedSeparators);
+        return new BucketCatalog(buckets, dropped, first, droppedSeparators, alwaysLocal);
     }
 
     BucketCatalog withDroppedSeparators(SortedMap<Integer, Bytes> separators) {
-        return new BucketCatalog(buckets, dropped, droppedFirstVersion, separators);
+        return new BucketCatalog(buckets, dropped, droppedFirstVersion, separators, alwaysLocal);
+    }
+
+    /** Adds those of the ids to {@link #alwaysLocal} whose buckets are local. */
+    public BucketCatalog notingAlwaysLocal(List<Integer> ids) {
+        SortedSet<Integer> all = new TreeSet<>(alwaysLocal);
+        all.addAll(ids);
+        return new BucketCatalog(buckets, dropped, droppedFirstVersion, droppedSeparators, all);
+    }
+
+    BucketCatalog withNoneAlwaysLocal() {
+        return new BucketCatalog(buckets, dropped, droppedFirstVersion, droppedSeparators, new TreeSet<>());
     }
 
     /** By id, of the present and the dropped buckets that have one. */
@@ -112,7 +133,8 @@ public record BucketCatalog(
                 except(id).toList(),
                 Stream.concat(dropped.stream(), Stream.of(id)).toList(),
                 droppedFirstVersion,
-                kept);
+                kept,
+                alwaysLocal);
     }
 
     private Stream<Bucket> except(int id) {

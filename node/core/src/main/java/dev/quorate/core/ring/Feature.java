@@ -58,13 +58,15 @@ public enum Feature {
     /** Exchanges and moves send their records to a peer in pages, and not in a request each. */
     RECORD_PAGES(9),
     /** The cluster replaces members that stay down, members can be vacant, and nodes announce whether they recover or fill up. */
-    VACANCIES(9);
+    VACANCIES(9),
+    /** The ring notes the buckets that have always been local, whose collection then asks no linked cluster. */
+    ALWAYS_LOCAL(10);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 9;
+    public static final int LATEST_LEVEL = 10;
 
     private final int level;
 

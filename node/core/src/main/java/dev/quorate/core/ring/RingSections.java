@@ -32,6 +32,7 @@ final class RingSections {
     private static final int DROPPED_FIRST_VERSION = 12;
     private static final int SEPARATORS = 13;
     private static final int REPLACEMENTS = 14;
+    private static final int ALWAYS_LOCAL = 15;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -106,6 +107,12 @@ final class RingSections {
             out.varint(REPLACEMENTS);
             out.sized(replacements(state.replacements()));
         }
+        if (otherBuckets && !state.buckets().alwaysLocal().isEmpty()) {
+            ByteWriter ids = new ByteWriter(16);
+            state.buckets().alwaysLocal().forEach(ids::varint);
+            out.varint(ALWAYS_LOCAL);
+            out.sized(ids.bytes());
+        }
     }
 
     /** Reads to the end of the input. */
@@ -113,7 +120,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, REPLACEMENTS, "section");
+            tag = in.intBetween(tag + 1, ALWAYS_LOCAL, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -133,6 +140,7 @@ final class RingSections {
                             section.between(1, Bucket.MAX_FIRST_VERSION, "first version of a dropped bucket")));
                 case SEPARATORS -> edit.buckets(SeparatorCodec.decode(section, edit.buckets));
                 case REPLACEMENTS -> edit.replacements(replacements(section));
+                case ALWAYS_LOCAL -> edit.buckets(withAlwaysLocal(edit.buckets, section));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();
@@ -254,12 +262,26 @@ final class RingSections {
                     number(in),
                     number(in)));
         }
-        List<Integer> dropped = new ArrayList<>();
-        for (id = 0; in.left() > 0; ) {
-            id = idAfter(id, in);
-            dropped.add(id);
+        return new BucketCatalog(buckets, ids(in));
+    }
+
+    private static BucketCatalog withAlwaysLocal(BucketCatalog catalog, ByteReader in) {
+        List<Integer> ids = ids(in);
+        BucketCatalog noted = catalog.notingAlwaysLocal(ids);
+        if (!noted.alwaysLocal().containsAll(ids)) {
+            throw in.malformed("the always local buckets " + ids);
         }
-        return new BucketCatalog(buckets, dropped);
+        return noted;
+    }
+
+    /** Reads ascending ids to the end of the input. */
+    private static List<Integer> ids(ByteReader in) {
+        List<Integer> ids = new ArrayList<>();
+        for (int id = 0; in.left() > 0; ) {
+            id = idAfter(id, in);
+            ids.add(id);
+        }
+        return ids;
     }
 
     /** Completes the section of the buckets, and is written whenever that is. Buckets of the type siblings are left out. */

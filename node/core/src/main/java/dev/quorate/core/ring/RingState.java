@@ -96,6 +96,10 @@ public final class RingState {
                 level);
         Check.argument(
                 allows(Feature.GROUPS) || buckets.separators().isEmpty(), "a ring of level %d has separators", level);
+        Check.argument(
+                allows(Feature.ALWAYS_LOCAL) || buckets.alwaysLocal().isEmpty(),
+                "a ring of level %d notes buckets as always local",
+                level);
         for (Bucket bucket : buckets.buckets()) {
             Check.argument(
                     bucket.type() == BucketType.SIBLINGS || allows(Feature.BUCKET_TYPES),

@@ -50,16 +50,21 @@ public final class BackgroundThrottle {
     /** A peak that lasts longer is the node's normal state, in which the minimum rates apply. */
     static final Duration LONGEST_PEAK = Duration.ofSeconds(10);
 
+    static final Duration LONG_HOLD = Duration.ofMinutes(10);
+
     private static final class ActivityBudget {
         final Metrics.Counter delayNanos;
         RateRange keys = RateRange.UNLIMITED;
         RateRange bytes = RateRange.UNLIMITED;
         double timeShare = 1;
         long paidAtNanos;
+        // Ahead of the clock by what the activity has waited beyond half of the time.
+        long heldUntilNanos;
 
         ActivityBudget(Metrics.Counter delayNanos, long nowNanos) {
             this.delayNanos = delayNanos;
             this.paidAtNanos = nowNanos;
+            this.heldUntilNanos = nowNanos;
         }
     }
 
@@ -151,6 +156,14 @@ public final class BackgroundThrottle {
     private void pay(BackgroundActivity activity, long nanos) {
         ActivityBudget budget = budget(activity);
         budget.paidAtNanos = Math.max(clock.nanos(), budget.paidAtNanos) + nanos;
+        long heldNanos = Math.max(0, budget.heldUntilNanos - clock.nanos()) + 2 * nanos;
+        budget.heldUntilNanos =
+                clock.nanos() + Math.min(heldNanos, LONG_HOLD.plusMinutes(1).toNanos());
+    }
+
+    /** Whether the activity has waited for its rate most of the time, for at least {@link #LONG_HOLD}. That shows for up to a minute after its end. */
+    public boolean holdsBack(BackgroundActivity activity) {
+        return timeUntil(budget(activity).heldUntilNanos).compareTo(LONG_HOLD) > 0;
     }
 
     /** The load of this loop, with work that began at that time and has just ended. */

@@ -6,7 +6,7 @@ import dev.quorate.core.model.Check;
  * The maximum rates at which a node goes through its own records.
  *
  * @param scanKeysPerSecond records that one loop reads for the scans of clients, or {@link #NO_LIMIT}. A scan is at one loop at a time
- * @param sweepKeysPerSecond of the node for dropped buckets, and as many for the collection of ended keys
+ * @param sweepKeysPerSecond of the node for dropped buckets, and as many for the collection of a few ended keys
  */
 public record ScanRates(int scanKeysPerSecond, int sweepKeysPerSecond, long sweepBytesPerSecond) {
     public static final int NO_LIMIT = 0;
@@ -21,6 +21,11 @@ public record ScanRates(int scanKeysPerSecond, int sweepKeysPerSecond, long swee
                 "the sweep rate of %s keys or %s bytes is not positive",
                 sweepKeysPerSecond,
                 sweepBytesPerSecond);
+    }
+
+    /** Whether an operator has lowered the rate, which then holds for a large collection too. Many files spell the default out, so that counts as not set. */
+    public boolean limitsCollection() {
+        return sweepKeysPerSecond < DEFAULTS.sweepKeysPerSecond;
     }
 
     /** The records that a replica reads for all scans together. A high maximum raises the minimum too. */

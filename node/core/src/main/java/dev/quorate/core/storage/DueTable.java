@@ -16,7 +16,8 @@ public record DueTable(Storage storage, Schedule schedule) {
     /** For a record that needs no entry. */
     public static final int NEVER = Sibling.NO_EXPIRY;
 
-    private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(1024, 1 << 20);
+    private static final int PAGE_ENTRIES = 1024;
+    private static final int PAGE_BYTES = 1 << 20;
 
     /** Says when a record ends. */
     public interface Schedule {
@@ -52,9 +53,10 @@ public record DueTable(Storage storage, Schedule schedule) {
     }
 
     /** Entries before that second, oldest first. {@code after} null begins. */
-    public CompletionStage<DuePage> page(@Nullable Reminder after, int beforeSeconds) {
+    public CompletionStage<DuePage> page(@Nullable Reminder after, int beforeSeconds, int most) {
+        Storage.ScanBudget budget = new Storage.ScanBudget(Math.min(most, PAGE_ENTRIES), PAGE_BYTES);
         Storage.KeyRange due = new Storage.KeyRange(Bytes.EMPTY, HintTable.prefix(beforeSeconds));
-        return storage.scan(Table.DUE, after == null ? due : due.after(after.key()), PAGE)
+        return storage.scan(Table.DUE, after == null ? due : due.after(after.key()), budget)
                 .thenApply(page -> {
                     Bytes last = page.resumeAfter();
                     return new DuePage(

@@ -249,11 +249,29 @@ public final class ReplicaTable {
 
     /** The same for a record that no node needs any more. Those come by the million, and would flood the {@link RemovalLog}. */
     public CompletionStage<Storage.Durable> erase(KeyHash hash, StoredRecord held) {
+        return erase(hash, held, DueTable.NEVER);
+    }
+
+    /** The same together with the record's reminder of that second, if it has one. */
+    public CompletionStage<Storage.Durable> erase(KeyHash hash, StoredRecord held, int reminderSeconds) {
         WriteBatch batch = new WriteBatch().andDelete(Table.DATA, hash.toBytes());
+        if (reminderSeconds != DueTable.NEVER) {
+            due.delete(batch, new DueTable.Reminder(reminderSeconds, hash));
+        }
         hints.index(batch, hash, held, null);
         order.delete(batch, held.key());
         addToLeaf(batch, hash, held, null, delta(hash, held, null));
         return joint.commit(hash, batch);
+    }
+
+    /** Drops the reminder, and adds the one that the record needs now. Call it within an update. A crash may undo it. */
+    public void replaceReminder(DueTable.Reminder reminder, @Nullable StoredRecord held) {
+        WriteBatch batch = new WriteBatch();
+        due.delete(batch, reminder);
+        if (held != null) {
+            due.index(batch, reminder.hash(), null, held);
+        }
+        var unused = joint.commit(reminder.hash(), batch);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.storage.Storage.WriteKind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +73,7 @@ public final class ShardStorage implements Storage {
             case HINTS, MARKS ->
                 shared().scan(table, common(keys, HintTable.narrowed(keys, hashes)), budget)
                         .thenApply(this::ownEntries);
-            case DUE -> shared().scan(table, keys, budget).thenApply(this::ownEntries);
+            case DUE -> shared().scan(table, keys, budget).thenApply(page -> pastOthers(ownEntries(page)));
             case CHANGES -> shared().scan(table, keys, budget).thenApply(page -> ownEntries(page, ChangeTable::hashIn));
             case META -> {
                 Bytes end = Objects.requireNonNull(keys.endExclusive(), "a shard scans its entries by name");
@@ -110,6 +111,30 @@ public final class ShardStorage implements Storage {
         return new Page(own, page.resumeAfter());
     }
 
+    /**
+     * For keys that end with a second and a hash. If a page ends among the hashes of other shards, the next one begins behind them. Otherwise each loop
+     * would read the reminders of all loops, and more cores would not collect more keys.
+     */
+    private Page pastOthers(Page page) {
+        Bytes last = page.resumeAfter();
+        if (last == null) {
+            return page;
+        }
+        byte[] next = last.unsafeArray().clone();
+        ByteBuffer fields = ByteBuffer.wrap(next);
+        int hashAt = next.length - 2 * Long.BYTES;
+        int itsLoop = range.loopOf(new KeyHash(fields.getLong(hashAt), 0));
+        if (itsLoop == range.loop()) {
+            return page;
+        }
+        if (itsLoop > range.loop() && range.loop() > 0) {
+            fields.putInt(hashAt - Integer.BYTES, fields.getInt(hashAt - Integer.BYTES) + 1);
+        }
+        // The hash before this shard's first. For the first shard, that is the highest of the same second.
+        fields.putLong(hashAt, KeyHash.fromBytes(hashes.from()).high() - 1).putLong(hashAt + Long.BYTES, -1);
+        return new Page(page.entries(), Bytes.owning(next));
+    }
+
     private static Page withPlainKeys(Page page) {
         List<Entry> entries = new ArrayList<>(page.entries());
         entries.replaceAll(entry -> new Entry(ShardEntries.plainKey(entry.key()), entry.value()));
@@ -140,6 +165,11 @@ public final class ShardStorage implements Storage {
     @Override
     public void removed(KeyRange keys, long bytes) {
         shared().removed(common(keys, hashes), bytes);
+    }
+
+    @Override
+    public Scratch newScratch() {
+        return shared().newScratch();
     }
 
     @Override

@@ -100,6 +100,11 @@ public interface Storage {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** An empty queue, which the caller has to discard. */
+    default Scratch newScratch() {
+        return Scratch.NONE;
+    }
+
     default StorageDamage damage() {
         return StorageDamage.NONE;
     }

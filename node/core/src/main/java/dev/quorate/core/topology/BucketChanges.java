@@ -94,7 +94,9 @@ final class BucketChanges {
             }
             Bucket created = asked.withType(asked.type(), first)
                     .withFeed(ChangeFeed.OFF.withRetention(asked.feed().retentionSeconds(), ring.version(), 0));
-            return to(ring, catalog, catalog.with(keepsId ? created : created.withId(freeId.applyAsInt(catalog))));
+            int id = keepsId ? created.id() : freeId.applyAsInt(catalog);
+            BucketCatalog after = catalog.with(created.withId(id));
+            return to(ring, catalog, ring.allows(Feature.ALWAYS_LOCAL) ? after.notingAlwaysLocal(List.of(id)) : after);
         });
     }
 

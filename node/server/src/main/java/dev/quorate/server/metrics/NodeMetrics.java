@@ -30,6 +30,7 @@ public final class NodeMetrics {
             "loop_lag_micros",
             "peers_silent",
             "sweep_running",
+            "tombstones_behind",
             "tombstones_waiting_seconds",
             "transfers_paced");
 

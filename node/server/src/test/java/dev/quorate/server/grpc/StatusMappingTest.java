@@ -321,7 +321,7 @@ class StatusMappingTest {
 
     private static String fullDisk(long overdueSeconds, List<NodeId> nodes, List<String> links) {
         Failure full = Failure.of(Failure.Kind.STORAGE_FULL).with("node", "n1");
-        var collection = new Collector.CollectionStatus(overdueSeconds, nodes, links);
+        var collection = new Collector.CollectionStatus(overdueSeconds, nodes, links, 0, false);
         return StatusMapping.of(StatusMapping.withWaitingCollection(full, collection))
                 .getMessage();
     }

@@ -251,6 +251,7 @@ public final class NodeSettings {
                         spec.tuning().floorInterval(),
                         Duration.ofSeconds(2))
                 .withUnfoldedShares(random.nextInt(4))
+                .withPortionKeys(setup.random("portions", 0).pick(List.of(2, 8, 1024)))
                 .withMaxChangeLogBytes(spec.tuning().maxChangeLogBytes());
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.Scratch;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageDamage;
@@ -67,6 +68,8 @@ public final class SimStorage implements Storage {
 
     /** In the queue of the log: above this, work that can wait is refused. */
     private static final long MOST_BACKGROUND_BYTES = 4 << 20;
+
+    private static final double FAILED_SCRATCH_CALLS = 0.05;
 
     private final SimWorld world;
     private final SimEventLoop loop;
@@ -454,6 +457,13 @@ public final class SimStorage implements Storage {
     /** What the node announces of its disk. It does not limit the writes. */
     void reportSpace(Supplier<Space> reported) {
         space = reported;
+    }
+
+    /** A disk that syncs by itself fails now and then. */
+    @Override
+    public Scratch newScratch() {
+        return new SimScratch(() ->
+                later(character.equals(Character.MANUAL) || !random.chance(FAILED_SCRATCH_CALLS), character.coldNanos));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.Scratch;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageDamage;
 import dev.quorate.core.storage.Table;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ public final class TestStorage implements Storage {
     public int load;
 
     public boolean flushing;
+
+    /** Whether scratch files can be written and read. */
+    public boolean scratchWorks = true;
 
     /** The sizes that the storage reports. */
     public Space space = new Space(0, 0);
@@ -341,6 +346,11 @@ public final class TestStorage implements Storage {
     @Override
     public long largestBatchBytes() {
         return largestBatchBytes;
+    }
+
+    @Override
+    public Scratch newScratch() {
+        return new SimScratch(() -> CompletableFuture.completedFuture(scratchWorks));
     }
 
     @Override

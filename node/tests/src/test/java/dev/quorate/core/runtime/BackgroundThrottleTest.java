@@ -47,6 +47,20 @@ class BackgroundThrottleTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"9, 20, true", "9, 10, false", "4, 60, false"})
+    void anActivityIsHeldBackIfItWaitsMostOfALongTime(int secondsOfTen, int minutes, boolean held) {
+        throttle.limit(TRANSFER, RateRange.fixed(1), RateRange.UNLIMITED);
+        for (int step = 0; step < 6 * minutes; step++) {
+            throttle.charge(TRANSFER, secondsOfTen, 0);
+            loop.time.pass(Duration.ofSeconds(10));
+        }
+        assertThat(throttle.holdsBack(TRANSFER)).isEqualTo(held);
+
+        loop.time.pass(Duration.ofMinutes(1));
+        assertThat(throttle.holdsBack(TRANSFER)).isFalse();
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, 0, 10", "500, 0, 10", "50000, 0, 100", "0, 40, 100"})
     void repairYieldsToClientsBeforeTheLoopIsLate(int operations, int lag, int delayMillis) {
         throttle.limit(BackgroundActivity.REPAIR, new RateRange(1_000, 10_000), RateRange.UNLIMITED);

@@ -224,6 +224,25 @@ class BucketChangesTest {
     }
 
     @Test
+    void onlyABucketThatWasCreatedLocalAndStayedSoIsAlwaysLocal() {
+        commit(changes.create(CARTS.withLocal(true), true));
+        commit(changes.update("carts", bucket -> bucket.withQuorums(3, 3, 3)));
+        commit(changes.create(new Bucket("orders", 8, 3, 2, 2, Bucket.BlindWrites.SIBLING), true));
+        commit(changes.update("orders", bucket -> bucket.withLocal(true)));
+        assertThat(ring.buckets().alwaysLocal()).containsExactly(CARTS.id());
+        RingState restored = ring.edit().newGeneration().buckets(ring.buckets()).build();
+        assertThat(restored.buckets().alwaysLocal()).isEmpty();
+
+        commit(changes.update("carts", bucket -> bucket.withLocal(false)));
+        commit(changes.update("carts", bucket -> bucket.withLocal(true)));
+        assertThat(ring.buckets().alwaysLocal()).isEmpty();
+
+        ring = first.edit().level(9).build();
+        commit(changes.create(CARTS.withLocal(true), true));
+        assertThat(ring.buckets().alwaysLocal()).isEmpty();
+    }
+
+    @Test
     void dictionariesAreBoundedAndNeedTheirLevelLikeLocalBuckets() {
         Bytes large = Bytes.owning(new byte[BucketChanges.MAX_DICTIONARY_BYTES / 2 + 1]);
         commit(changes.create(CARTS.withDictionary(large), true));

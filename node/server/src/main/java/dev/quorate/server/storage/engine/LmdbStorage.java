@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Scratch;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageDamage;
 import dev.quorate.core.storage.StorageFailedException;
@@ -225,6 +226,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     /** The storage of one more loop, which may use it after {@link #shareWithAllLoops}. Call before that, not on a loop. */
     public LmdbStorage ofAnotherLoop(EventLoop other, Metrics metrics) {
         return new LmdbStorage(shared, new MemoryTables(memory.tableBytes()), other, metrics);
+    }
+
+    @Override
+    public Scratch newScratch() {
+        return shared.scratch.create(loop);
     }
 
     @Override

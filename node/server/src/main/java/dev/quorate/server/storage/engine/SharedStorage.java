@@ -86,6 +86,7 @@ final class SharedStorage {
     final DamagedRuns damagedRuns;
     final Set<Table> lostTables;
     final Reads reads;
+    final ScratchFiles scratch;
     final Checkpoints checkpoints;
     final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
 
@@ -109,6 +110,7 @@ final class SharedStorage {
         this.config = config;
         this.fatalErrors = fatalErrors;
         this.lock = lock;
+        this.scratch = new ScratchFiles(config.directory());
         this.disk = new DiskSpace(config.directory(), config.diskReserveBytes(), config.diskReservePercent());
         Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
         DiskLogFiles.syncDirectory(config.directory());
@@ -366,6 +368,7 @@ final class SharedStorage {
         boolean copyEnded = snapshots.close(timeoutMillis);
         diskWatcher.close();
         space.close();
+        scratch.close();
         flusher.halt();
         conversion.stop();
         merger.stop();
