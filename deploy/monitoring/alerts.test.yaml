@@ -301,6 +301,19 @@ tests:
               next: kvctl cluster status
   - interval: 1m
     input_series:
+      - {series: 'quorate_tombstones_behind{job="quorate", instance="a"}', values: 1x50}
+      - {series: 'quorate_tombstones_behind{job="quorate", instance="b"}', values: 1x30 0x20}
+    alert_rule_test:
+      - {alertname: QuorateCollectionBehind, eval_time: 44m}
+      - alertname: QuorateCollectionBehind
+        eval_time: 46m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: Keys end faster than a collects them, so its disk may fill.
+              next: kvctl cluster status
+  - interval: 1m
+    input_series:
       - {series: 'quorate_largest_leaf_records{job="quorate", instance="a"}', values: 999000+1000x20}
     alert_rule_test:
       - {alertname: QuorateGroupTooLarge, eval_time: 16m}

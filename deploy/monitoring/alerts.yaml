@@ -192,6 +192,14 @@ groups:
         annotations:
           summary: Deleted keys have waited for a node or a link for more than an hour.
           next: kvctl cluster status
+      - alert: QuorateCollectionBehind
+        # One run that is behind follows any large delete, and takes less than this.
+        expr: quorate_tombstones_behind > 0
+        for: 45m
+        labels: {severity: warning}
+        annotations:
+          summary: Keys end faster than {{ $labels.instance }} collects them, so its disk may fill.
+          next: kvctl cluster status
       - alert: QuorateGroupTooLarge
         expr: max by (job) (quorate_largest_leaf_records) > 1000000
         for: 15m

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
+import dev.quorate.proto.admin.v1.Problem;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -257,6 +258,30 @@ class LifecycleCommandsTest {
                 .hasSize(2)
                 .allMatch(delete -> delete.getOptions().getIfCurrent());
         assertThat(kvctl("put k v -o json").out()).doesNotContain("alone");
+    }
+
+    @Test
+    void statusSaysHowMuchALinkHoldsUp() {
+        node.collection = GetClusterResponse.newBuilder()
+                .setCollectionOverdueSeconds(3600)
+                .addCollectionWaitsForLinks("west")
+                .setCollectionBytesForLinks(30 << 20)
+                .build();
+
+        assertThat(kvctl("cluster status").err())
+                .contains("about 30 MiB on all nodes together wait for west", "'kvctl link remove west'");
+        assertThat(kvctl("cluster status -o json").out()).contains("\"collectionBytesForLinks\":31457280");
+    }
+
+    @Test
+    void statusNamesAReachedLimitAtOnce() {
+        node.collection = GetClusterResponse.newBuilder()
+                .addReachedLimits(Problem.newBuilder().setText("It is behind.").setNext("add nodes"))
+                .build();
+
+        assertThat(kvctl("cluster status").err()).containsOnlyOnce("n1: It is behind. Next: add nodes\n");
+        assertThat(kvctl("cluster status -o json").out())
+                .contains("\"reachedLimits\":[{\"nodes\":[\"n1\"],\"text\":\"It is behind.\"");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.admin;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.RateLimit;
 import dev.quorate.core.Shard;
 import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.membership.MemberView;
@@ -122,11 +123,13 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> observer) {
         core.ask(
                 shard -> new ShardFacts(
-                        shard.collector().status(), shard.replica().loneWrites().isNoted()),
+                        shard.collector().status(),
+                        shard.replica().loneWrites().isNoted(),
+                        Stream.of(RateLimit.values()).filter(shard::isAt).toList()),
                 all -> Answers.send(observer, cluster(all)));
     }
 
-    private record ShardFacts(Collector.CollectionStatus collection, boolean hasLoneWrites) {}
+    private record ShardFacts(Collector.CollectionStatus collection, boolean hasLoneWrites, List<RateLimit> reached) {}
 
     private GetClusterResponse cluster(List<ShardFacts> shards) {
         Collector.CollectionStatus collection = Collector.CollectionStatus.sum(
@@ -155,8 +158,15 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         if (collection.overdueSeconds() > 0) {
             response.setCollectionOverdueSeconds(collection.overdueSeconds())
                     .addAllCollectionWaitsForNodes(ProtoValues.names(collection.nodes()))
-                    .addAllCollectionWaitsForLinks(collection.links());
+                    .addAllCollectionWaitsForLinks(collection.links())
+                    .setCollectionBytesForLinks(collection.bytesForLinks());
         }
+        shards.stream()
+                .flatMap(shard -> shard.reached.stream())
+                .distinct()
+                .sorted()
+                .forEach(limit ->
+                        response.addReachedLimitsBuilder().setText(limit.text()).setNext(limit.next()));
         growth.addTo(response, ring);
         SortedMap<NodeId, MemberView> views = new TreeMap<>();
         core.whole().membership().members().forEach(view -> views.put(view.node(), view));

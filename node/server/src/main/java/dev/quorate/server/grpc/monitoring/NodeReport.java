@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.monitoring;
 import com.google.protobuf.util.Durations;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
+import dev.quorate.core.RateLimit;
 import dev.quorate.core.Shard;
 import dev.quorate.core.hints.HintDelivery.HintStatus;
 import dev.quorate.core.link.LinkStatus;
@@ -171,6 +172,9 @@ public final class NodeReport {
             load.addProblems(Overview.condition(
                     "A certificate expires soon, or the changed certificate files cannot be used.",
                     "kvctl cluster status"));
+        }
+        if (metrics.value("tombstones_behind") > 0) {
+            load.addProblems(Overview.condition(RateLimit.COLLECTION.text(), "kvctl cluster status"));
         }
         if (metrics.value("tombstones_waiting_seconds") > COLLECTION_OVERDUE.toSeconds()) {
             load.addProblems(Overview.condition(
