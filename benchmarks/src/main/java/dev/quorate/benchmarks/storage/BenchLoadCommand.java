@@ -52,10 +52,14 @@ import picocli.CommandLine.Option;
             "With --groups, two nodes take such turns with the same keys. Only the bucket of the first has a separator, so the ratio is the cost of the index"
                     + " of sort keys. Each new key goes to the next partition.",
             "",
+            "With --sessions, the node gets new keys that live for a minute. The report shows for each minute how many it has collected, and how long"
+                    + " they waited. If a longer run has a longer wait, collection does not keep up.",
+            "",
             "Examples:",
             "  kvctl bench load --keys 100000000",
             "  kvctl bench load --keys 500000 --value-size 4000 --versus ../quorate-before",
-            "  kvctl bench load --keys 2000000 --groups 10000"
+            "  kvctl bench load --keys 2000000 --groups 10000",
+            "  kvctl bench load --sessions 40m"
         })
 public final class BenchLoadCommand extends OwnNodesCommand {
     private static final int PARTS = 10;
@@ -99,6 +103,18 @@ public final class BenchLoadCommand extends OwnNodesCommand {
             description = "Duration of each warm-up, and of each measurement of gets. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
+    @Option(
+            names = "--sessions",
+            paramLabel = "DURATION",
+            description = "Write short-lived keys for this long, at least 30m.")
+    private @Nullable Duration sessions;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "NUMBER",
+            description = "With --sessions: puts a second. Default: as many as the node takes.")
+    private int rate;
+
     private final JsonObject json = document();
     private final StringBuilder text = new StringBuilder();
 
@@ -113,8 +129,12 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     protected ExitCode run() throws Exception {
         require(keys >= PARTS, "--keys must be at least " + PARTS + ", not " + keys);
         LoadOptions.checkValueSize("--value-size", 0, valueSize);
-        json.addProperty("keys", keys);
         json.addProperty("valueSize", valueSize);
+        if (sessions != null) {
+            return measureSessions(sessions.toMinutes());
+        }
+        require(!hasOption("--rate"), "--rate needs --sessions");
+        json.addProperty("keys", keys);
         text.append(format("One node, %,d keys with values of %,d B, heap %s.\n\n", keys, valueSize, heap()));
         if (groups != null) {
             compareWithOrdinaryBucket(groups);
@@ -134,6 +154,23 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     @Override
     protected Map<String, String> overrides() {
         return memoryTable == null ? Map.of() : Map.of("QUORATE_STORAGE_MEMORY_TABLE", memoryTable);
+    }
+
+    private ExitCode measureSessions(long minutes) throws IOException, InterruptedException {
+        refuseBeside("--sessions", "--keys", "--versus", "--groups", "--duration", "--first-level");
+        require(
+                minutes >= SessionFigures.FEWEST_MINUTES,
+                "--sessions must be at least " + SessionFigures.FEWEST_MINUTES
+                        + "m, since the first keys are collected after about 15m");
+        require(rate > 0 || !hasOption("--rate"), "--rate must be at least 1, not " + rate);
+        SessionFigures figures;
+        try (StorageNode node = new StorageNode(start(1), valueSize, options().timeout())) {
+            figures = SessionTrial.run(node, minutes, rate, this::say);
+        }
+        figures.addTo(json);
+        return report(
+                json,
+                format("One node, sessions with values of %,d B, heap %s.\n\n", valueSize, heap()) + figures.text());
     }
 
     private void measureAlone() throws IOException, InterruptedException {
