@@ -17,7 +17,7 @@ final class CollectionPace {
     private static final Duration STORAGE_PAUSE = Duration.ofMillis(50);
 
     /** How much is due. */
-    enum Demand {
+    enum Volume {
         /** Less than a portion. */
         LOW(1, 2048),
         HIGH(0.5, 2048),
@@ -27,7 +27,7 @@ final class CollectionPace {
         private final double timeShare;
         private final int keysAtOnce;
 
-        Demand(double timeShare, int keysAtOnce) {
+        Volume(double timeShare, int keysAtOnce) {
             this.timeShare = timeShare;
             this.keysAtOnce = keysAtOnce;
         }
@@ -36,36 +36,36 @@ final class CollectionPace {
     private final BackgroundThrottle throttle;
     private final RateRange gentle;
     private final RateRange highest;
-    private Demand demand = Demand.LOW;
+    private Volume volume = Volume.LOW;
 
     CollectionPace(BackgroundThrottle throttle, ScanRates rates, ShardRange range) {
         int keys = range.share(rates.sweepKeysPerSecond());
         this.throttle = throttle;
         this.gentle = SweepPace.upTo(keys);
         this.highest = rates.limitsCollection() ? RateRange.fixed(keys) : RateRange.UNLIMITED;
-        follow(Demand.LOW);
+        follow(Volume.LOW);
     }
 
-    void follow(Demand next) {
-        demand = next;
-        throttle.limit(BackgroundActivity.COLLECTION, next == Demand.LOW ? gentle : highest, RateRange.UNLIMITED);
+    void follow(Volume next) {
+        volume = next;
+        throttle.limit(BackgroundActivity.COLLECTION, next == Volume.LOW ? gentle : highest, RateRange.UNLIMITED);
         throttle.shareTime(BackgroundActivity.COLLECTION, next.timeShare, 1);
     }
 
     /** The walk under way has turned out to be a long one. */
     void hurry() {
-        if (demand == Demand.LOW) {
-            follow(Demand.HIGH);
+        if (volume == Volume.LOW) {
+            follow(Volume.HIGH);
         }
     }
 
     boolean isBehind() {
-        return demand == Demand.BEHIND;
+        return volume == Volume.BEHIND;
     }
 
     /** More keys in one round trip make up for distant members, but hold up the requests of clients for longer. */
     int keysAtOnce() {
-        return demand.keysAtOnce;
+        return volume.keysAtOnce;
     }
 
     /** Runs the next step once the one that began at that time is paid for. */

@@ -1,6 +1,6 @@
 package dev.quorate.core.lifecycle;
 
-import dev.quorate.core.lifecycle.CollectionPace.Demand;
+import dev.quorate.core.lifecycle.CollectionPace.Volume;
 import dev.quorate.core.lifecycle.WalkHistory.WalkScope;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.NodeId;
@@ -203,7 +203,7 @@ public final class Collector {
         // A run that was interrupted shows neither that this node is behind nor that it has caught up.
         boolean behind = walk.hasRemindersAhead() && (pace.isBehind() || !run.wasInterrupted());
         if (behind) {
-            pace.follow(Demand.BEHIND);
+            pace.follow(Volume.BEHIND);
             walks.postponed(walk.result().oldestLeftSeconds());
         }
         run.finish(() -> {
@@ -218,7 +218,7 @@ public final class Collector {
 
     private void walked(DueWalk walk, SortedSet<Integer> obstacles, boolean behind) {
         walks.walked(walk.plan(), walk.result());
-        pace.follow(behind ? Demand.BEHIND : walk.isLong() ? Demand.HIGH : Demand.LOW);
+        pace.follow(behind ? Volume.BEHIND : walk.isLong() ? Volume.HIGH : Volume.LOW);
         if (walk.plan().scope() == WalkScope.ALL) {
             inTheWay = obstacles;
             if (obstacles.stream().anyMatch(cluster -> cluster != ownCluster)) {

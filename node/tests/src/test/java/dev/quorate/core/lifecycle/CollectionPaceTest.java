@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CollectionPaceTest {
     @ParameterizedTest
     @CsvSource({"LOW, 50000, 20", "HIGH, 50000, 0", "BEHIND, 50000, 0", "BEHIND, 100000, 0", "BEHIND, 10000, 100"})
-    void onlyALoweredRateLimitsALargeCollection(CollectionPace.Demand demand, int configured, int secondsForAMillion) {
+    void onlyALoweredRateLimitsALargeCollection(CollectionPace.Volume volume, int configured, int secondsForAMillion) {
         ManualTime time = new ManualTime();
         BackgroundThrottle throttle = new BackgroundThrottle(
                 time,
@@ -27,7 +27,7 @@ class CollectionPaceTest {
                 () -> 0,
                 time);
         CollectionPace pace = new CollectionPace(throttle, new ScanRates(0, configured, 1 << 20), ShardRange.ALL);
-        pace.follow(demand);
+        pace.follow(volume);
         pace.after(1_000_000, time.nanos(), () -> {});
 
         assertThat(throttle.backlog(BackgroundActivity.COLLECTION))
