@@ -238,6 +238,15 @@ final class StorageFormatIT {
         assertThat(kvctl("autoscale", "status")).contains("replace-after 2h");
     }
 
+    /** One node in the format of commit 1dbad0c5. Its ring notes that the bucket has always been local. */
+    @Test
+    void keepsTheAlwaysLocalBucketOfFormat10() throws Exception {
+        open("10", 1);
+
+        assertThat(kvctl("get", "lobby", "--bucket", "rooms")).isEqualTo("open\n");
+        assertThat(kvctl("bucket", "ls")).contains("latest, local");
+    }
+
     static void unpack(String format, Path into) throws IOException, InterruptedException {
         String archive =
                 ARCHIVES.resolve("storage-format-" + format + ".tar.gz").toString();
