@@ -1,7 +1,7 @@
 # Read by .ci/run. Tests skip themselves when a tool is missing, so CI must have them all before it begins.
 
 tools=$PWD/target/tools
-PATH=$tools/usr/bin:$tools/kubectl/bin:$PATH:/usr/sbin:/sbin:$PWD/benchmarks/target/peers/bin
+PATH=$tools/usr/bin:$PATH:/usr/sbin:/sbin:$PWD/benchmarks/target/peers/bin
 jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
 valkey_version=$(<benchmarks/valkey-version)
 
@@ -40,10 +40,15 @@ has_valkey() {
     [[ $(valkey-server --version 2>/dev/null) == *" v=$valkey_version "* ]]
 }
 
-# Only the server is linked, since its folder also has an openssl.
-install_valkey() {
-    micromamba create -q -y -p "$tools/valkey" --override-channels -c conda-forge "valkey-server==$valkey_version" &&
-        mkdir -p "$tools/usr/bin" && ln -sf ../../valkey/bin/valkey-server "$tools/usr/bin/"
+# Usage: from_conda PACKAGE[==VERSION] PROGRAM...
+# Installs the package into a folder of its own. Only the named programs are linked, since the folder may also have others, such as an openssl.
+from_conda() {
+    local folder=${1%%[=<>]*} program
+    has micromamba && micromamba create -q -y -p "$tools/$folder" --override-channels -c conda-forge "$1" || return 0
+    mkdir -p "$tools/usr/bin"
+    for program in "${@:2}"; do
+        ln -sf "../../$folder/bin/$program" "$tools/usr/bin/"
+    done
     hash -r
 }
 
@@ -71,12 +76,8 @@ need_tools() {
     if [ "$(id -u)" = 0 ] && has apt-get; then
         install_from_debian
     fi
-    if ! has_kubectl && has micromamba; then
-        micromamba create -q -y -p "$tools/kubectl" -c conda-forge kubernetes-client
-    fi
-    if ! has_valkey && has micromamba; then
-        install_valkey
-    fi
+    has_kubectl || from_conda kubernetes-client kubectl
+    has_valkey || from_conda "valkey-server==$valkey_version" valkey-server
     ! has micromamba || benchmarks/fetch etcd
     local missing
     missing=$(
