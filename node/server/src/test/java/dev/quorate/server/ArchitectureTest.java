@@ -32,6 +32,7 @@ class ArchitectureTest {
                     "grpc.calls",
                     "grpc.peer",
                     "grpc.kv",
+                    "grpc.snapshot",
                     "grpc.join",
                     "grpc.admin",
                     "grpc.warmup")

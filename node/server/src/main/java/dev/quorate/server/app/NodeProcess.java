@@ -32,7 +32,7 @@ import dev.quorate.server.grpc.admin.RepairGrpcService;
 import dev.quorate.server.grpc.admin.RescueGrpcService;
 import dev.quorate.server.grpc.admin.RescuedWrites;
 import dev.quorate.server.grpc.admin.SecurityGrpcService;
-import dev.quorate.server.grpc.admin.SnapshotGrpcService;
+import dev.quorate.server.grpc.snapshot.SnapshotGrpcService;
 import dev.quorate.server.grpc.admin.UserGrpcService;
 import dev.quorate.server.grpc.calls.ExpectedCluster;
 import dev.quorate.server.grpc.join.FoundingGrpcService;

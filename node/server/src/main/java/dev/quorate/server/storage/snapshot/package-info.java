@@ -1,5 +1,5 @@
 /**
- * This node's parts of snapshots, as files (docs/internals/snapshots.md). The lists that describe them are messages, so {@code grpc/admin} reads and writes
+ * This node's parts of snapshots, as files (docs/internals/snapshots.md). The lists that describe them are messages, so {@code grpc/snapshot} reads and writes
  * those.
  *
  * <ol>

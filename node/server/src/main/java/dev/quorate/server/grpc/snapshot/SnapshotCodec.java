@@ -1,4 +1,4 @@
-package dev.quorate.server.grpc.admin;
+package dev.quorate.server.grpc.snapshot;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;

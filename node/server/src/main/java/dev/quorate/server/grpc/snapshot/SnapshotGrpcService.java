@@ -1,4 +1,4 @@
-package dev.quorate.server.grpc.admin;
+package dev.quorate.server.grpc.snapshot;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.snapshot.PartReport;
