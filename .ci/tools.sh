@@ -78,11 +78,15 @@ need_tools() {
     fi
     has_kubectl || from_conda kubernetes-client kubectl
     has_valkey || from_conda "valkey-server==$valkey_version" valkey-server
+    has weed || from_conda seaweedfs weed
+    has actionlint || from_conda actionlint actionlint
+    has grpcurl || from_conda grpcurl grpcurl
     ! has micromamba || benchmarks/fetch etcd
     local missing
     missing=$(
         missing_packages
         has promtool || echo promtool
+        has weed || echo seaweedfs
         has_valkey || echo "valkey-server $valkey_version"
         has_kubectl || echo 'kubectl 1.24 or newer'
     )
